@@ -11,16 +11,16 @@ import java.util.Optional;
 
 /**
  * Turns the anonymous volumes that services have adopted into named ones of the same name, so that
- * {@code docker volume prune} at the engine's own socket passes over them. A label cannot be taken
- * from a volume, so its files wait in another one while it is made anew. That is possible only
- * while no container refers to it, which is also when a prune could take it. Blocks.
+ * {@code docker volume prune} at the engine's own socket skips them. Labels cannot be removed, so
+ * the files are parked in a second volume while the original is re-created. That works only while
+ * no container refers to the volume, which is also when a prune could delete it. Blocks.
  */
 record AdoptedVolumes(HostVolumes host) {
   private static final String ANONYMOUS_LABEL = "com.docker.volume.anonymous";
   private static final String KIND = "kept";
   private static final String TOKEN = "adopted";
 
-  /** Returns the recorded volumes whose names the engine has made up. */
+  /** Returns the volumes with engine-generated names, except those that a move will change. */
   static List<String> among(List<ExpectedVolume> expected) {
     return expected.stream()
         .filter(it -> !it.claimed())
@@ -29,7 +29,7 @@ record AdoptedVolumes(HostVolumes host) {
         .toList();
   }
 
-  /** Makes a volume a named one, or finishes that after a crash. Returns whether it is one now. */
+  /** Makes a volume a named one, or finishes that after a crash. Returns whether it is named. */
   boolean rename(String name) throws IOException {
     Path mark = host.folder().resolve(name).resolve(VolumeFiles.MARK_FILE);
     byte[] id = null;

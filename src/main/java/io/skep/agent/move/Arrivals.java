@@ -22,14 +22,19 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
 
-/** The receiver's part of moves. Blocks; the caller allows one call at a time for each move. */
+/**
+ * The receiving node's side of volume moves. The files arrive in passes (rounds of copying, like
+ * runs of rsync) into a {@link Staging} area, and the leader then orders the node to adopt the
+ * copies as the real volumes, or to discard them. The version of a pass or order is the log index
+ * of the event that caused it. Blocks; the caller allows one call at a time for each move.
+ */
 final class Arrivals {
   private static final String NO_COPY = "the node has no complete copy from this move";
 
   private final MoveLedger ledger;
   private final MovedAway movedAway;
 
-  /** By move, and by the copy's path, which changes when the engine restarts. */
+  /** By move ID, then by the staged copy's path, which changes when the engine restarts. */
   private final Map<String, Map<Path, TreeReceiver>> receivers = new ConcurrentHashMap<>();
 
   Arrivals(MoveLedger ledger, MovedAway movedAway) {
@@ -38,8 +43,8 @@ final class Arrivals {
   }
 
   /**
-   * Takes a pass. A leader may already count on a complete copy, so only a later event lets a pass
-   * change it; a repetition of the last pass merely compares.
+   * Receives one pass. The leader may already rely on a complete copy, so only a pass with a higher
+   * version may change that copy; a repetition of the final pass only compares the files.
    */
   void receive(HostVolumes host, VolumeCargo cargo, Link link) throws IOException {
     Staging staging = new Staging(host, cargo.move());
@@ -74,7 +79,7 @@ final class Arrivals {
         if (labels.containsKey(name)) {
           receiveTree(staging, name, link, compares);
         } else if (!compares) {
-          // An empty directory stands for a volume that the sender lacks.
+          // An empty directory stands for a volume that the sender does not have.
           Trees.delete(staging.pool(name));
           Trees.delete(staging.copy(name));
           Directories.sync(Directories.parent(Files.createDirectories(staging.copy(name))));
@@ -96,8 +101,8 @@ final class Arrivals {
   }
 
   /**
-   * Refuses a pass if the sender lacks a volume of which an earlier pass has brought files, or has
-   * another one of that name. The pass would delete the copy, which may be the last one.
+   * Refuses a pass if a volume that an earlier pass copied is gone from the sender, or was
+   * re-created there. The pass would delete the staged copy, which may be the only one left.
    */
   private static void requireSameVolumes(
       Staging staging, Staging.State state, PassMessages.Offer offer) throws IOException {
@@ -131,7 +136,11 @@ final class Arrivals {
     }
   }
 
-  /** Returns the names of what was set aside. No other order may change names meanwhile. */
+  /**
+   * Turns the staged copies into the real volumes. The caller must hold the lock for renames.
+   *
+   * @return for each volume that had files here, the backup volume that holds those files
+   */
   Map<String, String> adopt(HostVolumes host, AdoptVolumes order) throws IOException {
     Staging staging = new Staging(host, order.move());
     receivers.remove(order.move());
@@ -156,7 +165,7 @@ final class Arrivals {
     return end.setAside();
   }
 
-  /** The rename at the end is the one step by which a repetition knows that this is done. */
+  /** Adopts one copy. Moving its directory comes last, so a retry can tell that it is done. */
   private Optional<String> adopt(
       Staging staging, Staging.State state, String name, AdoptVolumes order) throws IOException {
     HostVolumes host = staging.host();
@@ -186,9 +195,11 @@ final class Arrivals {
   }
 
   /**
-   * Takes the real names from the copies that an abandoned move has adopted, and returns their new
-   * ones. They are kept, as somebody may have written to them, and so is a staged copy whose
-   * original may be gone. No other order may change names meanwhile.
+   * Undoes an aborted move by renaming the copies that it has adopted. They are not deleted,
+   * because somebody may have written to them; nor is a staged copy whose original may be gone. The
+   * caller must hold the lock for renames.
+   *
+   * @return the new name of each preserved copy, by volume
    */
   Map<String, String> abandon(HostVolumes host, DiscardVolumes order) throws IOException {
     receivers.remove(order.move());

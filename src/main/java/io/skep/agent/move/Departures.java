@@ -23,14 +23,17 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The sender's part of moves. Thread-safe; blocks. */
+/**
+ * The sending node's side of volume moves. Sends the files in passes (rounds of copying, like runs
+ * of rsync), and renames the originals to backups once the move is done. Thread-safe; blocks.
+ */
 final class Departures {
   private static final Logger LOG = LoggerFactory.getLogger(Departures.class);
 
-  /** A sender is not told that a move was abandoned, so it forgets one that has rested so long. */
+  /** A sender is not told that a move was aborted, so it drops the state of an idle move. */
   private static final long KEPT_MINUTES = 60;
 
-  /** What the last pass of a move has left for the next. */
+  /** The file lists and the byte count of a move's previous pass, which the next one reuses. */
   private static final class Memory {
     final Map<String, TreeSender> senders = new HashMap<>();
     long bytes;
@@ -39,7 +42,7 @@ final class Departures {
   private final MoveLedger ledger;
   private final VolumeFiles files;
 
-  /** A running pass has taken its memory out, so a second one of its move begins without. */
+  /** By move ID. A running pass removes its entry, so a concurrent pass starts from scratch. */
   private final Map<String, Memory> resting = new ConcurrentHashMap<>();
 
   Departures(MoveLedger ledger, VolumeFiles files) {
@@ -48,7 +51,7 @@ final class Departures {
   }
 
   void send(HostVolumes host, VolumeCargo cargo, Link link) throws IOException {
-    Memory memory = new Memory(); // A new one, which the timer of an earlier pass does not free.
+    Memory memory = new Memory(); // A new object, so that an earlier timer does not free it.
     Memory earlier = resting.remove(cargo.move());
     if (earlier != null) {
       memory.senders.putAll(earlier.senders);
@@ -80,7 +83,7 @@ final class Departures {
     }
   }
 
-  /** Returns the ID of each volume that the engine has; an empty text for one without. */
+  /** Returns the ID of each volume that exists; an empty string for a volume without an ID. */
   private Map<String, String> ids(HostVolumes host, VolumeCargo cargo) throws IOException {
     Map<String, String> ids = new TreeMap<>();
     for (String name : cargo.volumes()) {
@@ -106,7 +109,7 @@ final class Departures {
     long total = memory.bytes > 0 ? memory.bytes : measure(host, List.copyOf(labels.keySet()));
     long[] done = {0};
     for (String name : labels.keySet()) {
-      // The kernel stamps files by the host's clock, whatever clock the daemon has been given.
+      // File times come from the host's clock, even if the daemon was given another clock.
       TreeSender fresh = new TreeSender(ledger.folder(), InstantSource.system());
       TreeSender.Pass pass =
           new TreeSender.Pass(
@@ -139,7 +142,10 @@ final class Departures {
     return bytes;
   }
 
-  /** Returns the new names. The caller lets one order at a time change the names of volumes. */
+  /**
+   * Renames the moved volumes to backups, and returns the new names by volume. The caller must hold
+   * the lock for renames.
+   */
   Map<String, String> setAside(HostVolumes host, SetVolumesAside order) throws IOException {
     free(resting.remove(order.move()));
     Optional<MoveLedger.End> end = ledger.end(order.move());

@@ -24,15 +24,19 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.function.Predicate;
 
-/** The engine's volumes with their directories, for the length of one order or pass. Blocks. */
+/**
+ * Operations on the engine's local volumes and their directories, for one step of a move. Volumes
+ * cannot be renamed, so to "set a volume aside" is to move its files into a new backup volume named
+ * {@code NAME.KIND-MOVE}. Blocks.
+ */
 final class HostVolumes {
-  /** On a volume that a move has made: the move's id. */
+  /** Label of a volume that a move created: the ID of the move. */
   static final String MOVE = "io.skep.move";
 
-  /** On such a volume: what it holds, in one word. */
+  /** Label that says what such a volume holds, such as "moved", "replaced" or "incoming". */
   static final String KIND = "io.skep.move.kind";
 
-  /** On a volume that was set aside: the name that it had. */
+  /** Label of a backup volume: the name of the original volume. */
   static final String ORIGINAL = "io.skep.move.volume";
 
   private static final String DATA = "_data";
@@ -44,14 +48,14 @@ final class HostVolumes {
   private final EngineCalls calls;
   private final Path folder;
 
-  /** Fails with the reason if this node cannot move volumes. */
+  /** Throws with the reason if this node cannot move volumes. */
   HostVolumes(Engine engine, EngineCalls calls) throws IOException {
     this.engine = engine;
     this.calls = calls;
     this.folder = call(() -> engine.volumes().folder());
   }
 
-  /** Refuses an order whose id or names could lead out of the engine's folder. */
+  /** Rejects a move ID or volume names that could escape the engine's volume directory. */
   static void requireValid(String move, List<String> names) throws Refusal {
     if (!move.matches("[a-zA-Z0-9]{1,64}")) {
       throw new Refusal(
@@ -80,7 +84,7 @@ final class HostVolumes {
     return folder.resolve(name).resolve(DATA);
   }
 
-  /** Whether it has its directory; a crash while it was set aside leaves it without. */
+  /** Whether the volume's data directory exists; a crash in {@link #setAside} can lose it. */
   boolean hasDirectory(String name) {
     return !Files.notExists(data(name), LinkOption.NOFOLLOW_LINKS);
   }
@@ -118,7 +122,7 @@ final class HostVolumes {
     return call(() -> engine.volumes().users(names));
   }
 
-  /** Fails if such a container runs with one of the volumes. */
+  /** Throws if a running container that matches the filter uses one of the volumes. */
   void requireNoRunning(List<String> names, Predicate<VolumeSurvey.User> such) throws IOException {
     for (Map.Entry<String, List<VolumeSurvey.User>> volume : users(names).entrySet()) {
       for (VolumeSurvey.User user : volume.getValue()) {
@@ -130,13 +134,13 @@ final class HostVolumes {
     }
   }
 
-  /** Says why a volume can neither move nor be replaced; empty if it can. */
+  /** Returns why a volume can be neither moved nor replaced; empty if it can. */
   String obstacle(String name, VolumeStore.Volume volume) throws IOException {
     if (!volume.driver().equals("local")) {
       return "it has the driver " + PlainText.line(volume.driver());
     }
     if (!volume.options().isEmpty()) {
-      // Their values can hold the password of a file server.
+      // Shows only the keys, because the values can hold the password of a file server.
       String keys = String.join(", ", volume.options().keySet().stream().sorted().toList());
       return "it has driver options (" + PlainText.line(keys) + ")";
     }
@@ -152,7 +156,7 @@ final class HostVolumes {
     return "";
   }
 
-  /** Returns the volume if it exists, and fails if it can neither move nor be replaced. */
+  /** Returns the volume if it exists; throws if it can be neither moved nor replaced. */
   Optional<VolumeStore.Volume> findMovable(String name) throws IOException {
     Optional<VolumeStore.Volume> volume = find(name);
     String obstacle = volume.isEmpty() ? "" : obstacle(name, volume.get());
@@ -163,11 +167,12 @@ final class HostVolumes {
   }
 
   /**
-   * Gives a volume's files to a new volume, and removes it, or leaves it empty if containers still
-   * refer to it. The new one has none of its labels, so no tool takes it for the original.
+   * Moves a volume's files into a new backup volume, and removes the original, or leaves it empty
+   * if containers still refer to it. The backup gets none of the original's labels, so that no tool
+   * mistakes it for the original.
    *
    * @param kind one word for what the files are
-   * @return the name under which this move has set files of the volume aside, now or earlier
+   * @return the name of this move's latest backup of the volume, from this call or an earlier one
    */
   Optional<String> setAside(String name, String kind, String move) throws IOException {
     if (findMovable(name).isPresent()) {
@@ -180,7 +185,7 @@ final class HostVolumes {
     return lastAside(name, kind, move);
   }
 
-  /** Makes a new volume of a directory with the files of a volume, and returns its name. */
+  /** Moves a directory into a new backup volume for {@code name}; returns the backup's name. */
   String keep(String name, String kind, String move, Path directory) throws IOException {
     String aside = asideName(name, kind, move, countAside(name, kind, move) + 1);
     create(aside, Map.of(), Map.of(MOVE, move, KIND, kind, ORIGINAL, name));
@@ -189,7 +194,7 @@ final class HostVolumes {
     return aside;
   }
 
-  /** Gives the files of an old copy their volume's name again; returns what it has set aside. */
+  /** Moves a backup's files back into a volume; returns the backup of what they replace. */
   Optional<String> restore(String copy, String name, String token) throws IOException {
     if (findMovable(copy).isEmpty() || isEmpty(copy)) {
       throw new Refusal("volume " + copy + " is missing or empty");
@@ -203,7 +208,7 @@ final class HostVolumes {
     return aside;
   }
 
-  /** Removes a volume with its files, and the containers of ended tasks that still hold it. */
+  /** Removes a volume with its files, and the stopped task containers that still refer to it. */
   void remove(String name) throws IOException {
     List<VolumeSurvey.User> users = users(List.of(name)).getOrDefault(name, List.of());
     for (VolumeSurvey.User user : users) {
@@ -222,13 +227,13 @@ final class HostVolumes {
     }
   }
 
-  /** Returns what {@link #setAside} has returned, without changing anything. */
+  /** Returns the name of this move's latest backup of the volume, without changing anything. */
   Optional<String> lastAside(String name, String kind, String move) throws IOException {
     int count = countAside(name, kind, move);
     return count == 0 ? Optional.empty() : Optional.of(asideName(name, kind, move, count));
   }
 
-  /** There is more than one if somebody has filled the volume again before a repetition. */
+  /** Counts the backups. There are several if the volume got new files before a retry. */
   private int countAside(String name, String kind, String move) throws IOException {
     int count = 0;
     while (!isEmpty(asideName(name, kind, move, count + 1))) {
@@ -244,7 +249,7 @@ final class HostVolumes {
         + suffix;
   }
 
-  /** Makes a directory that of an empty volume, in one step. Fails if the volume has files. */
+  /** Atomically moves a directory into place as a volume's data. Fails if the volume has files. */
   void fill(String name, Path directory) throws IOException {
     Directories.sync(folder);
     Directories.move(directory, data(name));

@@ -14,26 +14,27 @@ import java.util.Optional;
 import java.util.function.Consumer;
 
 /**
- * What this node has done for the latest moves, in a file, so that a late or repeated order changes
- * nothing, also after a restart. Thread-safe.
+ * Records in a file what this node has done for recent volume moves, so that a late or repeated
+ * order from the leader changes nothing, even after a restart. A version is the log index of the
+ * event that caused an order. Thread-safe.
  */
 final class MoveLedger {
   private static final int MOST_REMEMBERED = 2_000;
 
-  /** The orders that end a move on a node. The stored names never change. */
+  /** How a move ended on this node. The names are stored, so they must never change. */
   enum Outcome {
     ADOPTED,
     DISCARDED,
     SET_ASIDE
   }
 
-  /** How a move has ended here, and which names it has made for earlier data. */
+  /** The result of a move here; {@code setAside} maps volumes to the backups of their old data. */
   record End(Outcome outcome, Map<String, String> setAside) {}
 
-  /** The order by which a volume has last got its files from another node. */
+  /** The move that last brought a volume's files here from another node. */
   record Arrival(String move, long version) {}
 
-  /** The oldest entries come first. */
+  /** The stored file: results by move ID and arrivals by volume name, oldest first. */
   record Content(Map<String, End> ends, Map<String, Arrival> arrivals) {}
 
   private final Path file;
@@ -50,7 +51,7 @@ final class MoveLedger {
     change(content -> put(content.ends(), move, end));
   }
 
-  /** Returns the last arrival of each volume. */
+  /** Returns the latest arrival of each volume. */
   Map<String, Arrival> arrivals() throws IOException {
     return read().arrivals();
   }
@@ -59,15 +60,15 @@ final class MoveLedger {
     change(content -> put(content.arrivals(), volume, arrival));
   }
 
-  /** Whether an event after this one has brought the volume's files here. */
   boolean hasArrivedAfter(String volume, long version) throws IOException {
     Arrival arrival = arrivals().get(volume);
     return arrival != null && arrival.version() > version;
   }
 
   /**
-   * Forgets arrivals that seem later than a last pass that both nodes have just accepted. They are
-   * from another log: this node has changed its swarm, or that was restored from a backup.
+   * Call after both nodes have accepted the final copy pass of a move. Drops arrivals with a higher
+   * version, which must be from another log: the node has changed swarms, or the swarm was restored
+   * from a backup.
    */
   void passed(List<String> volumes, long version) throws IOException {
     for (String volume : volumes) {
@@ -92,7 +93,7 @@ final class MoveLedger {
     AtomicFile.replace(file, StoredJson.MAPPER.writeValueAsBytes(content), AtomicFile.PRIVATE);
   }
 
-  /** Returns the folder of its file, which only a node that moves volumes has. */
+  /** Returns the directory of the ledger file, which is created on first use. */
   synchronized Path folder() throws IOException {
     Path folder = Directories.parent(file);
     if (!Files.isDirectory(folder)) {

@@ -5,7 +5,10 @@ import io.skep.agent.engine.Confinement;
 import io.skep.agent.engine.IdMap;
 import java.util.function.LongUnaryOperator;
 
-/** Lets containers see the same owners on both nodes, whatever each engine's userns-remap is. */
+/**
+ * Translates the UIDs and GIDs of moved files, so that containers see the same owners on both
+ * nodes, whatever each engine's userns-remap is. An unmapped ID becomes -1.
+ */
 final class OwnerShift {
   private OwnerShift() {}
 

@@ -9,14 +9,15 @@ import java.io.IOException;
 import java.util.Map;
 
 /**
- * What the two nodes tell each other around the trees of a pass. The receiver begins with its
- * engine's {@code Confinement}. The sender answers with an {@link Offer}, the tree of each volume
- * in it, and {@code true} if it is sure of them; the receiver confirms that with {@code true}.
+ * The JSON messages around the files of a pass (one round of copying in a volume move). The
+ * receiver first sends its engine's {@code Confinement}, which has the ID maps. The sender replies
+ * with an {@link Offer}, the file tree of each offered volume, and {@code true} once it has checked
+ * that the volumes are still the same. The receiver confirms with {@code true}.
  */
 final class PassMessages {
   private static final int LARGEST = 4 << 20;
 
-  /** The volumes that the sender has, with their labels and IDs. A node of 0.4.0 sends no IDs. */
+  /** The sender's volumes with their labels and IDs. A node of release 0.4.0 sends no IDs. */
   record Offer(Map<String, Map<String, String>> labels, Map<String, String> ids) {
     Offer {
       ids = Immutable.sortedOrEmpty(ids);
@@ -43,7 +44,7 @@ final class PassMessages {
     return StoredJson.MAPPER.readValue(json, type);
   }
 
-  /** Returns the error with the volume's name. Its cause tells if the link has failed. */
+  /** Adds the volume's name to an error. The cause still shows whether the connection failed. */
   static IOException about(String volume, IOException error) {
     return new IOException("volume " + volume + ": " + error.getMessage(), error);
   }

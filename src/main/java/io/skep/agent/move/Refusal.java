@@ -2,7 +2,7 @@ package io.skep.agent.move;
 
 import java.io.IOException;
 
-/** An order cannot be carried out, however often it is repeated. */
+/** A permanent failure of a step of a volume move: retrying the step will not help. */
 final class Refusal extends IOException {
   private static final long serialVersionUID = 1;
 

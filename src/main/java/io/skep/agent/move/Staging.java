@@ -14,25 +14,26 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Where the receiver keeps the copies of one move until they get their names.
+ * The place where the receiving node keeps the copies of one move until they become real volumes.
+ * The files arrive in passes (rounds of copying, like runs of rsync).
  *
- * <p>That is the directory of a volume {@code skep-incoming-MOVE}, beside its {@code _data}. So the
- * copies are on the file system of the volumes, no container can mount them, and a user can see and
- * remove what a lost move has left. The volume has driver options, as {@code docker volume prune}
- * spares those that have.
+ * <p>The copies are in the directory of a volume {@code skep-incoming-MOVE}, next to its {@code
+ * _data}. So they are on the file system of the volumes, no container can mount them, and a user
+ * can see and remove the remains of a lost move. The volume has driver options, because {@code
+ * docker volume prune} skips such volumes.
  */
 record Staging(HostVolumes host, String move) {
   private static final Map<String, String> UNMOUNTABLE =
       Map.of("type", "none", "o", "bind", "device", "/dev/null/skep-incoming");
 
   /**
-   * How far the passes have come.
+   * The progress of the copy.
    *
-   * @param version that of the latest pass that has begun
-   * @param complete whether that was a last pass, and has put everything on the disk
-   * @param labels those of each volume that the sender has, once the copy is complete
-   * @param copied the sender's ID of each volume of which a whole pass has arrived
-   * @param orphaned whether the sender has since lost one of those, so that the copies must stay
+   * @param version the log index of the event that caused the latest pass
+   * @param complete whether that pass was a final one, and has synced everything to disk
+   * @param labels the labels of each of the sender's volumes, once the copy is complete
+   * @param copied the sender's ID of each volume for which a pass has finished
+   * @param orphaned whether the sender has since lost such a volume, so that the copies must stay
    */
   record State(
       long version,
@@ -55,7 +56,7 @@ record Staging(HostVolumes host, String move) {
     return host.folder().resolve(name()).resolve("staged");
   }
 
-  /** Makes it, if it is missing. */
+  /** Creates the staging volume and directory if they are missing. */
   void create() throws IOException {
     host.create(name(), UNMOUNTABLE, Map.of(HostVolumes.MOVE, move, HostVolumes.KIND, "incoming"));
     if (!Files.isDirectory(folder())) {
@@ -65,7 +66,7 @@ record Staging(HostVolumes host, String move) {
     }
   }
 
-  /** The copy of a volume; it is gone once it has its name. */
+  /** The directory of a volume's staged copy; gone once the copy is the real volume. */
   Path copy(String volume) {
     return folder().resolve("copies").resolve(volume);
   }
@@ -74,11 +75,12 @@ record Staging(HostVolumes host, String move) {
     return Files.exists(copy(volume)) && !Trees.isEmpty(copy(volume));
   }
 
+  /** The directory in which the tree receiver keeps extra hard links to files of a copy. */
   Path pool(String volume) {
     return folder().resolve("pools").resolve(volume);
   }
 
-  /** Empty before the first pass, and after somebody has removed it. */
+  /** Returns empty before the first pass, and if somebody has removed the staging volume. */
   Optional<State> state() throws IOException {
     try {
       byte[] stored = Files.readAllBytes(folder().resolve("state.json"));
@@ -95,7 +97,7 @@ record Staging(HostVolumes host, String move) {
         AtomicFile.PRIVATE);
   }
 
-  /** Removes it with all copies. The state goes first, so that no part counts as complete. */
+  /** Deletes everything. The state goes first, so that a partial copy never counts as complete. */
   void delete() throws IOException {
     if (Files.deleteIfExists(folder().resolve("state.json"))) {
       Directories.sync(folder());

@@ -12,7 +12,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** Looks at volumes before a move. Blocks. */
+/** Inspects volumes before a move: their sizes, containers, and why they cannot move. Blocks. */
 final class Surveys {
   private Surveys() {}
 
@@ -26,7 +26,7 @@ final class Surveys {
     return new VolumeSurvey(volumes, room.bytes(), room.files(), "");
   }
 
-  /** Returns that of a node whose volumes are out of reach. Each counts as one with data. */
+  /** Returns the survey of a node that cannot access its volumes. All are assumed to have data. */
   static VolumeSurvey obstructed(SurveyVolumes asked, String obstacle) {
     return new VolumeSurvey(
         asked.volumes().stream().map(name -> obstructed(name, obstacle, List.of())).toList(),

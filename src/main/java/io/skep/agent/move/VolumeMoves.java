@@ -31,7 +31,10 @@ import java.util.concurrent.Semaphore;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Carries out the leader's orders and passes for moves of local volumes. Thread-safe. */
+/**
+ * A node's entry point for moving local volumes between nodes: executes the leader's requests, and
+ * sends and receives the files. Thread-safe.
+ */
 public final class VolumeMoves implements Carrier<VolumeCargo> {
   private static final Logger LOG = LoggerFactory.getLogger(VolumeMoves.class);
   private static final int MOST_ORDERS = 16;
@@ -44,20 +47,16 @@ public final class VolumeMoves implements Carrier<VolumeCargo> {
   private final Arrivals arrivals;
   private final Semaphore orders = new Semaphore(MOST_ORDERS);
 
-  /** The moves whose staged copies a thread is working on. */
+  /** The IDs of the moves that a thread is working on. */
   private final Set<String> busy = ConcurrentHashMap.newKeySet();
 
-  /** Held while volumes change their names, as two moves can be about one volume. */
+  /** Held while volumes are renamed, because two moves can involve the same volume. */
   private final Object naming = new Object();
 
-  /** The adopted volumes that need no more calls to the engine; guarded by {@link #naming}. */
+  /** Anonymous volumes that were already converted to named ones; guarded by {@link #naming}. */
   private final Set<String> namedAlready = new HashSet<>();
 
-  /**
-   * Creates those of a node.
-   *
-   * @param folder for its records and scratch files; made when it is first needed
-   */
+  /** Keeps the ledger and scratch files in {@code folder}, which is created on first use. */
   public VolumeMoves(Engine engine, EngineCalls calls, Path folder) {
     this.engine = engine;
     this.calls = calls;
@@ -67,7 +66,7 @@ public final class VolumeMoves implements Carrier<VolumeCargo> {
     this.arrivals = new Arrivals(ledger, data.files().movedAway());
   }
 
-  /** Returns the recorded volumes of this node. */
+  /** Returns the state of the volumes on this node that the swarm keeps records of. */
   public NodeData data() {
     return data;
   }
@@ -94,9 +93,7 @@ public final class VolumeMoves implements Carrier<VolumeCargo> {
         });
   }
 
-  /**
-   * Does not block. A walk through a volume would hold up other virtual threads, so it uses none.
-   */
+  /** Does not block. Uses a platform thread, as walking a volume would stall virtual threads. */
   public CompletableFuture<AgentAnswer> answer(AgentQuestion.AboutMove question) {
     if (!orders.tryAcquire()) {
       return CompletableFuture.completedFuture(
@@ -107,7 +104,7 @@ public final class VolumeMoves implements Carrier<VolumeCargo> {
         .whenComplete((_, _) -> orders.release());
   }
 
-  /** Keeps adopted anonymous volumes from the engine's prune. Does not block, and never fails. */
+  /** Protects the services' anonymous volumes from a prune. Does not block, and never fails. */
   public CompletableFuture<Void> keepAdopted(List<ExpectedVolume> expected) {
     List<String> names = AdoptedVolumes.among(expected);
     return names.isEmpty()
@@ -151,7 +148,7 @@ public final class VolumeMoves implements Carrier<VolumeCargo> {
     } catch (Refusal e) {
       return new AgentAnswer.VolumesChanged(String.valueOf(e.getMessage()), Map.of());
     } catch (IOException e) {
-      // The message of Java's own errors for files can be a bare path.
+      // The message of a FileSystemException can be just a path, so add the type.
       return new AgentAnswer.Unable(
           e instanceof FileSystemException ? e.toString() : String.valueOf(e.getMessage()));
     }
@@ -210,7 +207,7 @@ public final class VolumeMoves implements Carrier<VolumeCargo> {
     }
   }
 
-  /** A step of a move; returns the names of what it has set aside. */
+  /** A step of a move. Returns the backup volumes that it created, by original name. */
   private interface Work {
     Map<String, String> on(HostVolumes host) throws IOException;
   }

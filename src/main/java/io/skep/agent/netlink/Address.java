@@ -4,12 +4,12 @@ import io.skep.model.spec.IpBlock;
 import java.net.Inet6Address;
 import java.net.InetAddress;
 
-/** An IP address with a prefix length: that of a device, or a subnet. */
+/** An IP address with a prefix length: the address of a device, or a subnet. */
 public record Address(InetAddress ip, int length) {
   static final byte IPV4 = 2;
   static final byte IPV6 = 10;
 
-  /** Parses CIDR notation, or an address alone. */
+  /** Parses CIDR notation, or a plain address as /32 or /128. */
   public static Address of(String text) {
     int slash = text.indexOf('/');
     InetAddress ip = InetAddress.ofLiteral(slash < 0 ? text : text.substring(0, slash));
@@ -20,12 +20,12 @@ public record Address(InetAddress ip, int length) {
             : Integer.parseInt(text.substring(slash + 1)));
   }
 
-  /** All addresses of one IP version. */
+  /** Returns {@code ::/0} or {@code 0.0.0.0/0}. */
   public static Address any(boolean ipv6) {
     return of(ipv6 ? "::/0" : "0.0.0.0/0");
   }
 
-  /** Reads an attribute that the kernel leaves out for all addresses. */
+  /** Reads an address attribute, which the kernel omits for a /0 prefix. */
   static Address read(byte family, NetlinkAttributes attribute, byte length) {
     return attribute.isEmpty()
         ? any(family == IPV6)
@@ -40,12 +40,10 @@ public record Address(InetAddress ip, int length) {
     return isIpv6() ? IPV6 : IPV4;
   }
 
-  /** Whether a family of the kernel's is a version of IP. */
   static boolean isIp(byte family) {
     return family == IPV4 || family == IPV6;
   }
 
-  /** The address without its prefix length. */
   public String bare() {
     return IpBlock.text(ip.getAddress());
   }

@@ -18,11 +18,11 @@ public final class ContainerSockets {
   private static final MethodHandle OPEN = function("open", INT, ValueLayout.ADDRESS, INT);
   private static final MethodHandle ENTER = function("setns", INT, INT, INT);
 
-  // Constants of the kernel's interface.
+  // From fcntl.h and linux/sched.h.
   private static final int CLOSE_ON_EXEC = 0x80000;
   private static final int NETWORK_NAMESPACE = 0x4000_0000;
 
-  /** A platform thread, as the kernel knows no other. */
+  /** A platform thread, because setns applies to a kernel thread. */
   private static final ExecutorService VISITOR =
       Executors.newSingleThreadExecutor(
           Thread.ofPlatform().daemon().name("container-sockets").factory());
@@ -30,7 +30,7 @@ public final class ContainerSockets {
   private ContainerSockets() {}
 
   /**
-   * Opens a socket, or a file in {@code /proc/sys/net}, beside a process.
+   * Opens a socket, or a file in {@code /proc/sys/net}, in the network namespace of a process.
    *
    * @param opening must not start or wake other threads: a new one would stay in the namespace
    * @throws IOException also if the process has ended

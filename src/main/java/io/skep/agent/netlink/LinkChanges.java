@@ -4,9 +4,9 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.function.Consumer;
 
-/** Builds the requests that create, change and delete devices and their addresses. */
+/** Builds the rtnetlink requests that create, change and delete devices and their addresses. */
 public final class LinkChanges {
-  // Constants of the kernel's interface.
+  // From linux/rtnetlink.h, if_link.h, if_addr.h and veth.h.
   private static final int NEW_LINK = 16;
   private static final int DELETE_LINK = 17;
   private static final int NEW_ADDRESS = 20;
@@ -28,21 +28,20 @@ public final class LinkChanges {
   private static final byte[] ON = {1};
 
   /**
-   * Hosts track VXLAN packets as connections, one for each source port. These 64 spread the load
-   * over queues and links, and spare a new entry for each connection of a container.
+   * The 64 UDP source ports of VXLAN packets. Hosts track one connection per source port, so a
+   * small range avoids a conntrack entry per container connection, and still spreads the load.
    */
   private static final byte[] SOURCE_PORTS =
       ByteBuffer.allocate(4).putShort((short) 49_152).putShort((short) 49_216).array();
 
   /**
-   * A device that is to be made.
+   * A device to create.
    *
-   * @param mac its hardware address; empty for any
-   * @param mtu 0 for the usual one of its kind
+   * @param mac its MAC address; empty for a random one
+   * @param mtu 0 for the default of its kind
    * @param pid a process in its namespace; 0 for the namespace of the socket
    */
   public record NewLink(String name, String mac, int mtu, long pid) {
-    /** One that needs nothing but a name. */
     public NewLink(String name) {
       this(name, "", 0, 0);
     }
@@ -58,7 +57,7 @@ public final class LinkChanges {
 
   private LinkChanges() {}
 
-  /** Makes a device of a kind that needs no settings, such as {@code bridge}. */
+  /** Creates a device of a kind that needs no settings, such as {@code bridge}. */
   public static NetlinkRequest add(NewLink device, String kind) {
     return add(device, kind, _ -> {});
   }
@@ -82,9 +81,9 @@ public final class LinkChanges {
   }
 
   /**
-   * Makes a VXLAN device that learns nothing. It sends from the namespace of the socket.
+   * Creates a VXLAN device with learning off, which sends from the namespace of the socket.
    *
-   * @param proxy whether it answers ARP from its table of neighbours
+   * @param proxy whether it answers ARP from its neighbour table
    */
   public static NetlinkRequest addVxlan(NewLink device, Links.Vxlan vxlan, boolean proxy) {
     return add(
@@ -125,7 +124,6 @@ public final class LinkChanges {
     return set(device, Links.UP);
   }
 
-  /** Puts a device into a bridge. */
   public static NetlinkRequest master(int device, int bridge) {
     return set(device, 0).attribute(Links.MASTER, bridge);
   }
@@ -146,11 +144,7 @@ public final class LinkChanges {
     return set(device, 0).attribute(Links.ALIAS, alias.getBytes(StandardCharsets.UTF_8));
   }
 
-  /**
-   * Keeps a bridge from answering ARP.
-   *
-   * @param ageing how long it remembers the port of an address, in hundredths of a second
-   */
+  /** Turns ARP off on a bridge, and sets the ageing time of its forwarding entries. */
   public static NetlinkRequest silent(int bridge, int ageing) {
     return info(
         set(bridge, Links.NO_ARP),
@@ -160,12 +154,11 @@ public final class LinkChanges {
         data -> data.attribute(BRIDGE_AGEING, ageing));
   }
 
-  /** Lets a bridge send packets back to the port that they came from. */
+  /** Lets a bridge send packets back out of the port on which they arrived. */
   public static NetlinkRequest hairpin(int port) {
     return ofPort(port, Links.HAIRPIN, ON);
   }
 
-  /** Keeps a bridge from learning which addresses are behind a port. */
   public static NetlinkRequest noLearning(int port) {
     return ofPort(port, PORT_LEARNING, OFF);
   }
@@ -175,12 +168,12 @@ public final class LinkChanges {
         set(port, 0), PORT_KIND, "bridge", Links.PORT_DATA, data -> data.attribute(setting, value));
   }
 
-  /** Gives a device an address that it can use at once. */
+  /** Adds an address that is usable immediately, without duplicate address detection. */
   public static NetlinkRequest addAddress(int device, Address address) {
     return address(NEW_ADDRESS, NetlinkRequest.REPLACE, device, address, (byte) 0);
   }
 
-  /** Gives a device an address that the host never sends from to others. */
+  /** Adds an address of host scope, which is never the source of packets to other hosts. */
   public static NetlinkRequest addHostAddress(int device, Address address) {
     return address(NEW_ADDRESS, NetlinkRequest.REPLACE, device, address, SCOPE_HOST);
   }

@@ -12,12 +12,11 @@ import java.util.Optional;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** The devices of a network namespace, as they were at one moment. */
+/** A snapshot of the network devices of a namespace, like the output of {@code ip address}. */
 public record Links(Map<String, Link> byName) {
-  /** No devices. */
   public static final Links NONE = new Links(Map.of());
 
-  // Constants of the kernel's interface, which LinkChanges needs too.
+  // From linux/rtnetlink.h, if.h, if_link.h and if_addr.h. LinkChanges uses them too.
   static final int LINK_HEADER = 16;
   static final int ADDRESS_HEADER = 8;
   static final int UP = 0x1;
@@ -46,13 +45,13 @@ public record Links(Map<String, Link> byName) {
   private static final int NO_STATISTICS = 8;
 
   /**
-   * A device.
+   * A network device.
    *
-   * @param master the index of the bridge that it is part of; 0 for none
+   * @param master the index of the bridge that it is a port of; 0 for none
    * @param peer the index of the other end of a veth pair, in that end's namespace
-   * @param mac its hardware address; empty if it has none
-   * @param hairpin whether its bridge sends packets back to it that came from it
-   * @param vxlan null unless it is such a device
+   * @param mac its MAC address; empty if it has none
+   * @param hairpin whether its bridge sends packets back out of this port
+   * @param vxlan null unless it is a VXLAN device
    */
   public record Link(
       int index,
@@ -74,7 +73,7 @@ public record Links(Map<String, Link> byName) {
       return (flags & NO_ARP) == 0;
     }
 
-    /** Whether something is at its other end; for a bridge, at one of its ports. */
+    /** Whether its other end is up; for a bridge, the other end of one of its ports. */
     public boolean connected() {
       return (flags & CONNECTED) != 0;
     }
@@ -86,25 +85,20 @@ public record Links(Map<String, Link> byName) {
   }
 
   /**
-   * What a VXLAN device is made with.
+   * The settings of a VXLAN device.
    *
    * @param id the VXLAN network identifier
-   * @param local the address from which it sends; empty for any
+   * @param local its source address; empty for any
    */
   public record Vxlan(long id, int port, String local) {}
 
-  /**
-   * Reads them.
-   *
-   * @param pid a process in the namespace; 0 for that of this thread
-   */
+  /** Reads the devices in the network namespace of a process, or of this thread if pid is 0. */
   public static Links read(long pid) throws IOException {
     try (Netlink kernel = Netlink.open(pid, Netlink.ROUTE)) {
       return read(kernel);
     }
   }
 
-  /** Reads those of a socket's namespace. */
   public static Links read(Netlink kernel) throws IOException {
     Map<Integer, List<Address>> addresses = new HashMap<>();
     for (var each : kernel.list(all(GET_ADDRESSES, ADDRESS_HEADER), Links::address)) {
@@ -118,7 +112,7 @@ public record Links(Map<String, Link> byName) {
     return new Links(byName);
   }
 
-  /** Asks for the index of one device; throws if there is none of this name. */
+  /** Returns the index of a device; throws if there is none of this name. */
   public static int index(Netlink kernel, String name) throws IOException {
     NetlinkRequest request =
         new NetlinkRequest().message(GET_LINKS, 0, new byte[LINK_HEADER]).attribute(NAME, name);
@@ -173,12 +167,10 @@ public record Links(Map<String, Link> byName) {
     return byName.values().stream().filter(link -> link.index() == index).findFirst();
   }
 
-  /** The device that has this address. */
   public Optional<Link> with(String address) {
     return byName.values().stream().filter(link -> link.has(address)).findFirst();
   }
 
-  /** The devices that are part of a bridge. */
   public List<Link> ports(Link bridge) {
     return byName.values().stream().filter(link -> link.master() == bridge.index()).toList();
   }

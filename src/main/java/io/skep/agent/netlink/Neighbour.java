@@ -10,12 +10,13 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * A permanent entry that says where a hardware address is.
+ * A static entry of the neighbour table or of a forwarding database (FDB).
  *
- * @param address the IP address that has it, or the host behind which it is; empty in a bridge
+ * @param device the index of the device
+ * @param address the IP address that has the MAC; for VXLAN, the remote host; empty in a bridge
  */
 public record Neighbour(Table table, int device, String mac, String address) implements TableEntry {
-  // Constants of the kernel's interface.
+  // From linux/rtnetlink.h, neighbour.h and sys/socket.h.
   private static final int NEW = 28;
   private static final int DELETE = 29;
   private static final int GET = 30;
@@ -26,13 +27,12 @@ public record Neighbour(Table table, int device, String mac, String address) imp
   private static final int PERMANENT = 0x80;
   private static final int STICKY = 0x40;
 
-  /** Where the kernel keeps an entry. */
   public enum Table {
-    /** That of ARP and of IPv6's neighbour discovery. */
+    /** The table of ARP and IPv6 neighbour discovery ({@code ip neighbour}). */
     ADDRESSES(PERMANENT, 0),
-    /** That of a VXLAN device. */
+    /** The FDB of a VXLAN device, which maps MAC addresses to remote hosts. */
     VXLAN(PERMANENT | 0x40, 0x2),
-    /** That of the device's bridge, in which no other port can take the address over. */
+    /** The FDB of the device's bridge. Entries are sticky, so no other port can take a MAC. */
     BRIDGE(0x42, 0x4 | STICKY);
 
     private final int state;
@@ -44,7 +44,7 @@ public record Neighbour(Table table, int device, String mac, String address) imp
     }
   }
 
-  /** Reads those of some devices. */
+  /** Reads the static entries of the devices with these indexes. */
   public static List<Neighbour> read(Netlink kernel, Set<Integer> devices) throws IOException {
     List<Neighbour> all = new ArrayList<>();
     for (byte family : devices.isEmpty() ? new byte[0] : new byte[] {0, OF_BRIDGES}) {

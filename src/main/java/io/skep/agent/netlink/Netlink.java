@@ -21,14 +21,12 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 
 /**
- * A socket to the kernel's network stack. The kernel answers before a call returns, so nothing here
- * waits. Not thread-safe.
+ * A netlink socket. The kernel queues its response before {@code send} returns, so no method waits
+ * for one. Not thread-safe.
  */
 public final class Netlink implements Closeable {
-  /** The protocol of devices and addresses. */
   public static final int ROUTE = 0;
 
-  /** The protocol of nftables and of connection tracking. */
   public static final int NETFILTER = 12;
 
   private static final ValueLayout.OfInt INT = ValueLayout.JAVA_INT;
@@ -41,7 +39,7 @@ public final class Netlink implements Closeable {
       function("setsockopt", INT, INT, INT, INT, POINTER, INT);
   private static final MethodHandle CLOSE = function("close", INT, INT);
 
-  // Constants of the kernel's interface.
+  // From sys/socket.h and linux/netlink.h.
   static final int FAMILY = 16;
   private static final int RAW = 3;
   private static final int CLOSE_ON_EXEC = 0x80000;
@@ -53,16 +51,16 @@ public final class Netlink implements Closeable {
   private static final int REASON = 1;
   private static final int OPTIONS = 270;
 
-  /** Errors without a copy of the request, with a reason, and lists that obey their filters. */
+  /** Errors omit the request and carry a message, and dumps honour their filters. */
   private static final int[] PRECISE = {10, 11, 12};
 
-  /** How often a list is read that changes meanwhile. */
+  /** How often to try a dump that concurrent changes keep interrupting. */
   private static final int TRIES = 20;
 
-  /** The largest part of an answer, in bytes. */
+  /** The maximum size of one datagram of a response. */
   private static final int ROOM = 32_768;
 
-  /** After a change of rules, the kernel lets {@code close} wait for 10 ms or more. */
+  /** Closes in the background, as {@code close} blocks 10 ms or more after a change of rules. */
   private static final Executor CLOSER =
       Executors.newSingleThreadExecutor(Thread.ofPlatform().daemon().name("netlink").factory());
 
@@ -75,7 +73,7 @@ public final class Netlink implements Closeable {
   /**
    * Opens a socket.
    *
-   * @param pid a process in the network namespace; 0 for that of this thread
+   * @param pid a process in the network namespace; 0 for the namespace of this thread
    * @throws IOException also if the process has ended
    */
   public static Netlink open(long pid, int protocol) throws IOException {
@@ -110,17 +108,16 @@ public final class Netlink implements Closeable {
     }
   }
 
-  /** The file descriptor. */
   int file() {
     return socket;
   }
 
-  /** Sends a request that has no answer. */
+  /** Sends a request that returns no data; throws if the kernel rejects it. */
   public void change(NetlinkRequest request) throws IOException {
     ask(request, _ -> {});
   }
 
-  /** Sends a request that removes something, which may be gone already. */
+  /** Sends a delete request, and ignores the error that the object does not exist. */
   public void remove(NetlinkRequest request) throws IOException {
     try {
       change(request);
@@ -132,9 +129,9 @@ public final class Netlink implements Closeable {
   }
 
   /**
-   * Asks for a list, and again if it changes meanwhile.
+   * Sends a query and parses its results. Retries a dump that a concurrent change interrupted.
    *
-   * @param reader returns nothing for an object that is of no interest
+   * @param reader returns empty to skip an object
    */
   public <T> List<T> list(NetlinkRequest request, Function<ByteBuffer, Optional<T>> reader)
       throws IOException {
@@ -149,16 +146,16 @@ public final class Netlink implements Closeable {
   }
 
   /**
-   * Sends requests, and passes on the body of each answer, which is valid during that call only.
+   * Sends a request, and calls back with each response body, which is valid only in that call.
    *
-   * @return false if the answers are a list that changed while the kernel wrote it
-   * @throws IOException if the kernel refuses a request
+   * @return false if a concurrent change interrupted a dump, which may then be inconsistent
+   * @throws IOException if the kernel rejects the request
    */
   public boolean ask(NetlinkRequest request, Consumer<ByteBuffer> answers) throws IOException {
     return ask(request, Integer.MAX_VALUE, answers);
   }
 
-  /** Does the same, but stops after about so many answers; the socket is of no use then. */
+  /** Stops after about {@code maxMessages} responses, which leaves the socket unusable. */
   boolean ask(NetlinkRequest request, int most, Consumer<ByteBuffer> answers) throws IOException {
     try (Arena arena = Arena.ofConfined()) {
       send(arena.allocateFrom(ValueLayout.JAVA_BYTE, request.bytes()));
@@ -166,7 +163,7 @@ public final class Netlink implements Closeable {
     return read(most, (_, body) -> answers.accept(body));
   }
 
-  /** Passes on the type and the body of the messages that have arrived. */
+  /** Passes on the type and body of each queued message; false if a dump was interrupted. */
   boolean read(int most, BiConsumer<Integer, ByteBuffer> messages) throws IOException {
     boolean whole = true;
     NetlinkException refusal = null;
@@ -227,7 +224,7 @@ public final class Netlink implements Closeable {
     CLOSER.execute(() -> closeFile(socket));
   }
 
-  /** Closes a file descriptor, and returns whether that worked. */
+  /** Closes a file descriptor, and returns whether that succeeded. */
   public static boolean closeFile(int file) {
     try {
       return (int) CLOSE.invokeExact(file) == 0;

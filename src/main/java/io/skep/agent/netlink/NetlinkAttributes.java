@@ -6,16 +6,16 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.HexFormat;
 
-/** Reads the attributes in an answer of {@link Netlink}. One that is absent reads as empty. */
+/** Reads the attributes of a netlink message. A missing attribute reads as empty, or as 0. */
 public record NetlinkAttributes(ByteBuffer data) {
   private static final int TYPE_BITS = 0x3fff;
 
-  /** Those in the body of a message, behind a header of so many bytes. */
+  /** Returns the attributes that follow a header of the given size in a message body. */
   public static NetlinkAttributes behind(int header, ByteBuffer body) {
     return new NetlinkAttributes(body.slice(header, body.limit() - header).order(body.order()));
   }
 
-  /** The value of an attribute, which may hold further ones. */
+  /** Returns the payload of an attribute, which may consist of nested attributes. */
   public NetlinkAttributes get(int type) {
     for (int at = 0; at + 4 <= data.limit(); ) {
       int length = Math.max(4, Short.toUnsignedInt(data.getShort(at)));
@@ -41,12 +41,12 @@ public record NetlinkAttributes(ByteBuffer data) {
     return new String(bytes(), 0, Math.max(0, data.limit() - 1), StandardCharsets.UTF_8);
   }
 
-  /** A number in the processor's order of bytes, as in the protocol of devices. */
+  /** Reads a 32-bit integer in native byte order, as rtnetlink uses. */
   public int number() {
     return isEmpty() ? 0 : data.getInt(0);
   }
 
-  /** A number with its highest byte first, as in the protocol of netfilter. */
+  /** Reads a big-endian integer of any length, as netfilter uses. */
   public long networkNumber() {
     long number = 0;
     for (int i = 0; i < data.limit(); i++) {
@@ -55,7 +55,7 @@ public record NetlinkAttributes(ByteBuffer data) {
     return number;
   }
 
-  /** A hardware address, as in {@code 02:42:0a:00:01:05}. */
+  /** Reads a MAC address, as in {@code 02:42:0a:00:01:05}. */
   String mac() {
     return HexFormat.ofDelimiter(":").formatHex(bytes());
   }

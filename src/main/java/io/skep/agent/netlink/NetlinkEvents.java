@@ -13,7 +13,7 @@ import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.Map;
 
-/** Hears from the kernel what changes in the network settings of this thread's namespace. */
+/** Subscribes to the kernel's notifications of network changes in this thread's namespace. */
 public final class NetlinkEvents implements Closeable {
   private static final ValueLayout.OfInt INT = ValueLayout.JAVA_INT;
   private static final MethodHandle BIND = function("bind", INT, INT, ValueLayout.ADDRESS, INT);
@@ -23,7 +23,7 @@ public final class NetlinkEvents implements Closeable {
   private static final MethodHandle SIGNAL =
       function("eventfd_write", INT, INT, ValueLayout.JAVA_LONG);
 
-  // Constants of the kernel's interface.
+  // From sys/eventfd.h, poll.h, linux/rtnetlink.h, nfnetlink.h and nf_tables.h.
   private static final int CLOSE_ON_EXEC = 0x80000;
   private static final int READABLE = 0x1;
   private static final int OVERFLOWED = 0x8;
@@ -32,24 +32,22 @@ public final class NetlinkEvents implements Closeable {
   private static final int DELETED_LINK = 17;
   private static final int NEW_RULES = 10 << 8 | 15;
   private static final int ROUTE_DEVICE = 4;
-
-  /** Links and neighbours, and the addresses, routes, rules and parameters of IPv4 and IPv6. */
   private static final int ROUTE_GROUPS = groups(1, 3, 5, 7, 8, 9, 11, 19, 24, 25);
 
   private static final int NFTABLES_GROUPS = groups(7);
 
-  /** Is told of the changes, also of those that this process makes. */
+  /** Is notified of all changes, including those that this process makes. */
   public interface Listener {
-    /** A device has come, changed or gone; its addresses are left out. */
+    /** A device was added, changed or deleted. The argument has no addresses. */
     void link(Link device, boolean gone);
 
-    /** An address, a route or a neighbour of a device has changed. */
+    /** An address, a route or a neighbour of the device with this index has changed. */
     void onDevice(int device);
 
-    /** A routing rule, a parameter or nftables has changed. */
+    /** A routing rule, a network sysctl or the nftables rules have changed. */
     void other();
 
-    /** Messages were lost, as there were too many. */
+    /** Notifications were lost, because the socket's buffer overflowed. */
     void lost();
   }
 
@@ -68,7 +66,7 @@ public final class NetlinkEvents implements Closeable {
     return Arrays.stream(numbers).map(number -> 1 << (number - 1)).sum();
   }
 
-  /** Begins to collect the changes; {@link #listen} must follow. */
+  /** Subscribes. Notifications queue up until {@link #listen}, which must be called. */
   public static NetlinkEvents open() throws IOException {
     Netlink route = member(Netlink.ROUTE, ROUTE_GROUPS);
     try {
@@ -105,13 +103,12 @@ public final class NetlinkEvents implements Closeable {
     return socket;
   }
 
-  /**
-   * Tells the changes until this is closed. Blocks in the kernel, so it needs a platform thread.
-   */
+  /** Notifies the listener until closed. Blocks in the kernel, so it needs a platform thread. */
   public void listen(Listener listener) throws IOException {
     try (route;
         nftables;
         Arena arena = Arena.ofConfined()) {
+      // Three pollfd structs: the descriptor, then events and revents in one int.
       int[] files = {route.file(), READABLE, nftables.file(), READABLE, end, READABLE};
       MemorySegment polled = arena.allocateFrom(INT, files);
       while (await(polled)) {
@@ -135,7 +132,7 @@ public final class NetlinkEvents implements Closeable {
     }
   }
 
-  /** Waits for messages, and returns whether to go on. */
+  /** Waits for notifications; returns false once {@link #close} was called. */
   private static boolean await(MemorySegment polled) {
     try {
       var _ = (int) POLL.invokeExact(polled, polled.byteSize() / POLLED, -1);
@@ -152,18 +149,18 @@ public final class NetlinkEvents implements Closeable {
   private static void tell(int type, ByteBuffer body, Listener listener) {
     switch (type) {
       case NEW_LINK, DELETED_LINK -> {
-        // A port that leaves its bridge is told as deleted too, in the family of bridges.
+        // A port that leaves its bridge also causes RTM_DELLINK, but with the family AF_BRIDGE.
         listener.link(Links.link(body, Map.of()), type == DELETED_LINK && body.get(0) == 0);
       }
-      case 20, 21, 28, 29 -> listener.onDevice(body.getInt(4)); // Addresses and neighbours.
+      case 20, 21, 28, 29 -> listener.onDevice(body.getInt(4));
       case 24, 25 ->
           listener.onDevice(NetlinkAttributes.behind(12, body).get(ROUTE_DEVICE).number());
-      case 32, 33, 80 -> listener.other(); // Rules and parameters.
+      case 32, 33, 80 -> listener.other();
       default -> {}
     }
   }
 
-  /** Lets {@link #listen} return. */
+  /** Makes {@link #listen} return. */
   @Override
   public synchronized void close() {
     try {

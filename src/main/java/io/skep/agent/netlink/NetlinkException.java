@@ -3,7 +3,7 @@ package io.skep.agent.netlink;
 import java.io.IOException;
 import java.util.Map;
 
-/** The kernel has refused a request. */
+/** The kernel has rejected a netlink request. */
 final class NetlinkException extends IOException {
   private static final int NO_ENTRY = 2;
   private static final int NO_ROUTE = 3;
@@ -30,12 +30,7 @@ final class NetlinkException extends IOException {
 
   private final int error;
 
-  /**
-   * Describes a refusal.
-   *
-   * @param error the value of {@code errno}
-   * @param reason the kernel's own words; empty if it has given none
-   */
+  /** The reason is the kernel's own error message, and empty if it gave none. */
   NetlinkException(int error, String reason) {
     super(
         (reason.isEmpty() ? WORDS.getOrDefault(error, "the kernel refuses") : reason)
@@ -45,7 +40,7 @@ final class NetlinkException extends IOException {
     this.error = error;
   }
 
-  /** Whether the object of the request is not there. */
+  /** Whether the link, route, address or other object of the request does not exist. */
   boolean isAbsent() {
     return error == NO_ENTRY || error == NO_ROUTE || error == NO_DEVICE || error == NO_ADDRESS;
   }

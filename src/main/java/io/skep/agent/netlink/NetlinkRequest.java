@@ -7,18 +7,17 @@ import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.HexFormat;
 
-/** Builds one or more messages for {@link Netlink}. */
+/** Builds one or more netlink messages, to be sent in one datagram. */
 public final class NetlinkRequest {
-  /** The size of the header of each message, in bytes. */
   public static final int HEAD = 16;
 
-  /** The flags that ask for all objects of a kind. */
+  /** Requests all objects of a kind. */
   public static final int ALL = 0x300;
 
-  /** The flags that create an object, and fail if it exists. */
+  /** Creates an object, and fails if it exists. */
   static final int CREATE = 0x600;
 
-  /** The flags that create an object, or replace the one in its place. */
+  /** Creates an object, or replaces an existing one. */
   static final int REPLACE = 0x500;
 
   private static final int REQUEST = 1;
@@ -27,11 +26,7 @@ public final class NetlinkRequest {
   private ByteBuffer bytes = ByteBuffer.allocate(256).order(ByteOrder.nativeOrder());
   private int message;
 
-  /**
-   * Begins the next message.
-   *
-   * @param header that of its protocol, a multiple of four bytes
-   */
+  /** Begins the next message. The header is the protocol's own, a multiple of four bytes long. */
   public NetlinkRequest message(int type, int flags, byte[] header) {
     message = bytes.position();
     room(HEAD + header.length);
@@ -40,14 +35,14 @@ public final class NetlinkRequest {
     return grown();
   }
 
-  /** The same with a header from {@link #header}. */
+  /** Begins the next message, with a header that was built by {@link #header}. */
   NetlinkRequest message(int type, int flags, ByteBuffer header) {
     byte[] whole = new byte[header.capacity()];
     header.get(0, whole);
     return message(type, flags, whole);
   }
 
-  /** Adds an attribute to the last message. */
+  /** Adds an attribute to the current message. */
   public NetlinkRequest attribute(int type, byte[] value) {
     room(4 + value.length + 3);
     bytes.putShort((short) (4 + value.length)).putShort((short) type).put(value);
@@ -59,7 +54,7 @@ public final class NetlinkRequest {
     return attribute(type, (text + '\0').getBytes(StandardCharsets.UTF_8));
   }
 
-  /** Adds a number in the processor's order of bytes. */
+  /** Adds a 32-bit attribute in native byte order. */
   NetlinkRequest attribute(int type, int number) {
     return attribute(type, header(Integer.BYTES).putInt(number).array());
   }
@@ -68,29 +63,29 @@ public final class NetlinkRequest {
     return attribute(type, address.getAddress());
   }
 
-  /** Adds a hardware address, unless it is empty. */
+  /** Adds a MAC address attribute, unless the address is empty. */
   NetlinkRequest mac(int type, String mac) {
     return mac.isEmpty() ? this : attribute(type, HexFormat.ofDelimiter(":").parseHex(mac));
   }
 
-  /** Adds bytes that are no attribute, such as a further header. */
+  /** Adds bytes without an attribute header, such as an embedded struct. */
   NetlinkRequest raw(byte[] more) {
     room(more.length);
     bytes.put(more);
     return grown();
   }
 
-  /** Returns zeros to fill in, in the processor's order of bytes. */
+  /** Returns a zeroed buffer in native byte order, for building a struct. */
   static ByteBuffer header(int size) {
     return ByteBuffer.allocate(size).order(ByteOrder.nativeOrder());
   }
 
-  /** Adds an attribute whose value is attributes as the kernel has written them. */
+  /** Adds a nested attribute whose children are already encoded. */
   public NetlinkRequest nested(int type, byte[] attributes) {
     return attribute(type | NESTED, attributes);
   }
 
-  /** Adds an attribute that holds those which {@code inner} adds. */
+  /** Adds a nested attribute whose children are the attributes that {@code inner} adds. */
   public NetlinkRequest nested(int type, Runnable inner) {
     int begin = bytes.position();
     nested(type, new byte[0]);

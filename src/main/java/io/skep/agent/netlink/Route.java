@@ -9,18 +9,17 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * A route.
+ * An entry of a kernel routing table, like a line of {@code ip route}.
  *
- * @param device the index of the device, or of the first one if there are several; 0 for none
- * @param via the router; empty for none. It counts as being on the device's link
- * @param mtu 0 for that of the device
+ * @param device the index of the device, or of the first one of a multipath route; 0 for none
+ * @param via the gateway, which is assumed to be on the device's link; empty for none
+ * @param mtu 0 for the MTU of the device
  */
 public record Route(Kind kind, int table, Address to, int device, String via, int metric, int mtu)
     implements TableEntry {
-  /** The table of ordinary routes. */
   public static final int MAIN = 254;
 
-  // Constants of the kernel's interface.
+  // From linux/rtnetlink.h and ipv6_route.h.
   private static final int NEW = 24;
   private static final int DELETE = 25;
   private static final int GET = 26;
@@ -47,19 +46,17 @@ public record Route(Kind kind, int table, Address to, int device, String via, in
   private static final int WITH_TABLE = 0x1000;
   private static final int IPV6_METRIC = 1024;
 
-  /** What a route does. */
   public enum Kind {
-    /** Leads to a subnet in which the device has an address. */
+    /** Added by the kernel for a subnet in which the device has an address. */
     CONNECTED,
-    /** Leads elsewhere. */
+    /** Any other unicast route. */
     ORDINARY,
-    /** Stands for an address of the host itself. */
+    /** An address of the host itself. */
     LOCAL,
-    /** Drops packets. */
     BLACKHOLE
   }
 
-  /** An ordinary route with the usual metric. */
+  /** Returns a unicast route with the kernel's default metric. */
   public static Route of(int table, Address to, int device, String via) {
     return new Route(Kind.ORDINARY, table, to, device, via, to.isIpv6() ? IPV6_METRIC : 0, 0);
   }
@@ -68,13 +65,13 @@ public record Route(Kind kind, int table, Address to, int device, String via, in
     return new Route(kind, table, to, device, via, metric, other);
   }
 
-  /** Reads those over a device, in all tables. */
+  /** Reads the routes through a device, in all tables. */
   public static List<Route> over(Netlink kernel, int device) throws IOException {
     return kernel.list(
         all().attribute(DEVICE, device), body -> of(body).filter(each -> each.device == device));
   }
 
-  /** Reads about so many routes of this thread's namespace, in all tables. */
+  /** Reads the routes of this thread's namespace, in all tables, up to about the given number. */
   public static List<Route> first(int most) throws IOException {
     try (Netlink kernel = Netlink.open(0, Netlink.ROUTE)) {
       List<Route> all = new ArrayList<>();
@@ -84,9 +81,9 @@ public record Route(Kind kind, int table, Address to, int device, String via, in
   }
 
   /**
-   * Asks which route a packet would take; empty if the kernel would drop it.
+   * Returns the route that a packet would take, like {@code ip route get}; empty if it is dropped.
    *
-   * @param arrival the index of the device by which it comes; 0 if the host sends it
+   * @param arrival the index of the device on which the packet arrives; 0 if the host sends it
    */
   public static Optional<Route> chosen(Netlink kernel, Address from, int arrival, Address to)
       throws IOException {

@@ -6,14 +6,14 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * A rule that chooses the routing table of packets.
+ * A policy routing rule, like a line of {@code ip rule}.
  *
- * @param mask the bits of a packet's mark that must be as in {@code mark}; 0 for none
- * @param from the sources to which it applies, which also says the IP version
- * @param device by which the packets must arrive; empty for any
- * @param table 0 if it does something else
- * @param jump the priority at which the search goes on; 0 if it does something else
- * @param onlyGrouped whether it ignores the routes over devices that are in no group
+ * @param mask the bits of a packet's mark that must match {@code mark}; 0 for none
+ * @param from the source prefix, which also determines the IP version
+ * @param device the name of the input device; empty for any
+ * @param table the table to look up; 0 for another action
+ * @param jump the priority of the rule to go to; 0 for another action
+ * @param onlyGrouped whether to ignore routes through devices of the default group, 0
  */
 public record RoutingRule(
     int priority,
@@ -26,7 +26,7 @@ public record RoutingRule(
     int jump,
     boolean onlyGrouped)
     implements TableEntry {
-  // Constants of the kernel's interface.
+  // From linux/rtnetlink.h and fib_rules.h.
   private static final int NEW = 32;
   private static final int DELETE = 33;
   private static final int GET = 34;
@@ -45,40 +45,36 @@ public record RoutingRule(
   private static final byte GOTO = 2;
   private static final byte[] BY_KERNEL = {2};
 
-  /** The rule for packets with some bits of a mark. */
   public static RoutingRule marked(boolean ipv6, int priority, int mark, int mask, int table) {
     Address any = Address.any(ipv6);
     return new RoutingRule(priority, mark, mask, any, any, "", table, 0, false);
   }
 
-  /** The rule for packets from some addresses. */
   public static RoutingRule from(int priority, Address source, int table) {
     return new RoutingRule(
         priority, 0, 0, source, Address.any(source.isIpv6()), "", table, 0, false);
   }
 
-  /** The rule for packets to some addresses. */
   public static RoutingRule to(int priority, Address target, int table) {
     return new RoutingRule(
         priority, 0, 0, Address.any(target.isIpv6()), target, "", table, 0, false);
   }
 
-  /** Returns the rule for packets from one device only. */
   public RoutingRule arrivingBy(String name) {
     return new RoutingRule(priority, mark, mask, from, to, name, table, jump, onlyGrouped);
   }
 
-  /** Returns a rule that sends the same packets on to other rules. */
+  /** Returns a copy that goes to the rule with the given priority, and looks up no table. */
   public RoutingRule jumpingTo(int other) {
     return new RoutingRule(priority, mark, mask, from, to, device, 0, other, onlyGrouped);
   }
 
-  /** Returns the rule for routes over devices with a {@link LinkChanges#group} only. */
+  /** Returns a copy that accepts only routes through devices with a {@link LinkChanges#group}. */
   public RoutingRule overGroupedDevices() {
     return new RoutingRule(priority, mark, mask, from, to, device, table, jump, true);
   }
 
-  /** Reads all rules, of which only the parts that this record has. */
+  /** Reads all rules. Selectors that this record does not have are ignored. */
   public static List<RoutingRule> read(Netlink kernel) throws IOException {
     return kernel.list(
         new NetlinkRequest().message(GET, NetlinkRequest.ALL, new byte[HEADER]),
@@ -99,7 +95,7 @@ public record RoutingRule(
         !attributes.get(IGNORED_GROUP).isEmpty());
   }
 
-  /** systemd-networkd removes the rules of other programs, but not those of the kernel. */
+  /** Marks the rule as the kernel's, because systemd-networkd removes those of other programs. */
   @Override
   public NetlinkRequest addition() {
     return request(NEW, NetlinkRequest.CREATE).attribute(PROTOCOL, BY_KERNEL);

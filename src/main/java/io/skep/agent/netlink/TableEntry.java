@@ -2,13 +2,13 @@ package io.skep.agent.netlink;
 
 import java.util.List;
 
-/** A route, a routing rule or a neighbour. */
+/** A route, routing rule or neighbour entry that can be added to and deleted from the kernel. */
 public sealed interface TableEntry permits Neighbour, Route, RoutingRule {
-  /** Adds it, in place of any entry with the same {@link #key}. */
+  /** Returns the request that adds this entry, replacing any with the same {@link #key}. */
   NetlinkRequest addition();
 
   NetlinkRequest deletion();
 
-  /** What the kernel finds it by. */
+  /** The values by which the kernel identifies the entry. */
   List<?> key();
 }

@@ -6,13 +6,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/**
- * A TCP socket that listens, is connected, or is being connected to.
- *
- * @param port the local one
- */
+/** A listening, connected or half-open TCP socket, as {@code ss} shows it, with its local port. */
 public record TcpSocket(int port, boolean listens, Traffic sent, Traffic received) {
-  // Constants of the kernel's interface: inet_diag_req_v2, inet_diag_msg and tcp_info.
+  // From linux/sock_diag.h, inet_diag.h, tcp.h and netinet/tcp.h.
   private static final int SOCK_DIAG = 4;
   private static final int BY_FAMILY = 20;
   private static final byte[] FAMILIES = {2, 10};
@@ -31,11 +27,11 @@ public record TcpSocket(int port, boolean listens, Traffic sent, Traffic receive
   /**
    * The data of one direction.
    *
-   * @param age the milliseconds since the last of them, or since the connection was made
+   * @param age the time since the last data, or since the connection was established
    */
   public record Traffic(long bytes, long age) {}
 
-  /** Reads those in the network namespace of a process; throws if that has ended. */
+  /** Reads the sockets in the network namespace of a process; throws if the process has ended. */
   public static List<TcpSocket> read(long pid) throws IOException {
     List<TcpSocket> all = new ArrayList<>();
     try (Netlink kernel = Netlink.open(pid, SOCK_DIAG)) {
@@ -61,7 +57,7 @@ public record TcpSocket(int port, boolean listens, Traffic sent, Traffic receive
         traffic(info, BYTES_RECEIVED, LAST_RECEIVED));
   }
 
-  /** A connection that is being set up has no figures yet. */
+  /** Reads two fields of tcp_info. A half-open connection has none, and counts as zeros. */
   private static Traffic traffic(ByteBuffer info, int bytes, int age) {
     return info.limit() < bytes + Long.BYTES
         ? new Traffic(0, 0)

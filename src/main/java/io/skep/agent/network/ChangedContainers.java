@@ -10,30 +10,30 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * Finds the plain containers of this node that have started, stopped or got another name without
- * the managers knowing. Not thread-safe.
+ * Finds this node's plain containers (those that are not tasks) that have started, stopped or been
+ * renamed without the managers knowing. Not thread-safe.
  */
 final class ChangedContainers {
-  /** After this time, a change that the managers have not confirmed is reported again. */
+  /** A change that the managers have not confirmed after this time is reported again. */
   static final Duration AGAIN = Duration.ofSeconds(5);
 
   private record Change(TaskEndpoint told, Listed actual) {}
 
   private Map<Change, Long> due = Map.of();
 
-  /** Those that have not been reported at all. */
+  /** The changes whose first report is being delayed. */
   private final Set<Change> heldBack = new HashSet<>();
 
-  /** Whether a new container has not started yet, and will be reported in a few seconds. */
+  /** Whether the report of a new container that has not started yet is still to come. */
   boolean holdsBack() {
     return !heldBack.isEmpty();
   }
 
   /**
-   * Returns those to report now.
+   * Returns the containers whose changes should be reported now.
    *
-   * @param present the containers on the engine, by id and key
-   * @param nanos the present time
+   * @param known this node's plain containers as the managers know them
+   * @param present the containers on the engine, by each name under which managers may know them
    */
   Map<TaskEndpoint, Listed> among(
       List<TaskEndpoint> known, Map<String, Listed> present, long nanos) {
@@ -48,7 +48,8 @@ final class ChangedContainers {
       boolean reported = told.aliases().contains(TaskEndpoint.shortId(actual.id()));
       if (!reported || told.ready() != actual.running() || !told.name().equals(actual.name())) {
         Change change = new Change(told, actual);
-        // A new container is usually about to start, and should not lose its name in between.
+        // Delays reporting a new, stopped container: it usually starts soon, and should keep its
+        // DNS name in the meantime.
         long time = due.getOrDefault(change, reported || actual.running() ? nanos : later);
         if (nanos - time >= 0) {
           changed.put(told, actual);

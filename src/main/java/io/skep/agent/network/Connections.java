@@ -16,36 +16,34 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * Whom connections on this node may lead to. The kernel keeps sending packets of a connection where
- * it began, so those to endpoints that are gone must be forgotten, or their clients would wait in
- * vain.
+ * The addresses that connections on this node may be sent to. Conntrack keeps sending a
+ * connection's packets to its first destination, so entries for endpoints that are gone must be
+ * flushed, or their clients would hang. Comparing two of these snapshots shows which to flush.
  *
  * @param targets the addresses in each network; {@link NetworkEngine#MESH} stands for the mesh
- * @param udpPorts the published UDP ports that a task serves
+ * @param udpPorts the published UDP ports that have a ready task
  */
 record Connections(Map<String, Map<String, Status>> targets, BitSet udpPorts) {
-  /** No connections. */
   static final Connections NONE = new Connections(Map.of(), new BitSet());
 
-  /** What an address stands for. */
   enum Status {
-    /** An endpoint that takes new connections. */
+    /** A task or node that accepts new connections. */
     READY,
-    /** One that would, but its node has stopped answering. */
+    /** Would be ready, but its node has stopped responding. */
     SILENT,
     UNREADY,
     /** A virtual IP with a ready task. */
     SERVED
   }
 
-  /** Which connections to an address are forgotten. */
+  /** Which of the conntrack entries for an address to flush. */
   enum Ending {
     ALL,
-    /** Datagrams have no connection that could end by itself, so they move on at once. */
+    /** UDP flows never end on their own, so they are moved to another task immediately. */
     DATAGRAMS,
-    /** A silent node may return, so the connections that it has accepted stay. */
+    /** Also unanswered connections. Established ones stay, as a silent node may return. */
     DATAGRAMS_AND_ATTEMPTS,
-    /** Those that were sent before a service could take them, and would never reach it. */
+    /** UDP flows that began before the service had a task, and so were never translated. */
     EARLY_DATAGRAMS;
 
     boolean covers(Connection connection) {
@@ -59,7 +57,7 @@ record Connections(Map<String, Map<String, Status>> targets, BitSet udpPorts) {
     }
   }
 
-  /** Returns them as they are after these. */
+  /** Returns the snapshot that follows this one. */
   Connections next(Endpoints endpoints, Collection<NetworkedContainer> containers) {
     NetworkState state = endpoints.state();
     Map<String, Map<String, Status>> next = new HashMap<>();
@@ -130,7 +128,7 @@ record Connections(Map<String, Map<String, Status>> targets, BitSet udpPorts) {
     return mesh;
   }
 
-  /** Returns which connections in these networks end, as things have changed since before. */
+  /** Returns which entries to flush, by address, because of the changes since {@code before}. */
   Map<InetAddress, Ending> endingSince(Connections before, Collection<String> networks) {
     Map<InetAddress, Ending> ending = new HashMap<>();
     for (String network : networks) {
@@ -160,7 +158,7 @@ record Connections(Map<String, Map<String, Status>> targets, BitSet udpPorts) {
   }
 
   /**
-   * Makes the kernel forget the connections that end.
+   * Flushes the entries that have become stale, in the background except on the host.
    *
    * @param namespaces the overlay networks of each namespace, by a process in it
    */
@@ -168,7 +166,7 @@ record Connections(Map<String, Map<String, Status>> targets, BitSet udpPorts) {
     BitSet opened = (BitSet) udpPorts.clone();
     opened.andNot(before.udpPorts);
     Map<InetAddress, Ending> onHost = endingSince(before, Set.of(NetworkEngine.MESH));
-    // At once, as the engine gives the address of an ended container to the next one.
+    // Synchronous, because the engine reuses the address of a stopped container for the next.
     if (!onHost.isEmpty() || !opened.isEmpty()) {
       TrackedConnections.forget(
           0,

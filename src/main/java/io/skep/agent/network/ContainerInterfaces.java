@@ -25,16 +25,17 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Corrects what the engine leaves open in a container that has just started.
+ * Sets the MAC addresses, MTUs and routes that the engine leaves wrong in a new container.
  *
- * @param overlays the MTU at each of its IPv4 addresses in overlay networks; 0 if it is not known
- * @param deadEnds the gateways to which older engines give even a closed container a default route
+ * @param overlays the MTU for each of its IPv4 addresses in overlay networks; 0 if unknown
+ * @param deadEnds gateways whose default route must go; older engines add one even to a container
+ *     that has only internal networks
  * @param outer its IPv4 address in a bridge of the routing mesh; empty for none
- * @param router the host's address there, if the container has overlay networks too: a client of a
- *     published port may have an address in one of their subnets
- * @param outer6 the IPv6 address that it gets in that bridge; empty if it needs none. The bridges
- *     have no IPv6 on the engine, which would make the host a router
- * @param outbound whether it reaches the outside over IPv6
+ * @param router the host's address in that bridge, if the container also has overlay networks.
+ *     Replies are routed there, as a client of a published port may have an overlay's address.
+ * @param outer6 the IPv6 address to add in that bridge; empty for none. The engine does not assign
+ *     it, because enabling IPv6 there would make the host a router.
+ * @param outbound whether the container gets an IPv6 default route
  */
 record ContainerInterfaces(
     Map<String, Integer> overlays,
@@ -45,13 +46,13 @@ record ContainerInterfaces(
     boolean outbound) {
   private static final Logger LOG = LoggerFactory.getLogger(ContainerInterfaces.class);
 
-  /** The routing table for replies through the gateway bridge; programs tend to use low numbers. */
+  /** The routing table for replies through the bridge; high, as programs use low numbers. */
   private static final int REPLIES = 21_355;
 
-  /** The last place before the main table, so that the container's own rules come first. */
+  /** The last priority before the main table, so that the container's own rules come first. */
   private static final int PREFERENCE = 32_765;
 
-  /** Comes before the engine's default route. */
+  /** Lower than the metric of the engine's default route, so it wins. */
   private static final int METRIC6 = 512;
 
   static ContainerInterfaces of(
@@ -93,7 +94,7 @@ record ContainerInterfaces(
         .orElse("");
   }
 
-  /** May be repeated. Errors do not count: the container may have ended, or have its own routes. */
+  /** Idempotent. Only logs errors, as the container may have ended or have its own routes. */
   void apply(long pid) {
     Repairs steps = new Repairs();
     try (Netlink kernel = Netlink.open(pid, Netlink.ROUTE)) {
@@ -127,10 +128,9 @@ record ContainerInterfaces(
 
   private void overlay(Netlink kernel, long pid, Link device, String address) throws IOException {
     if (!device.mac().equals(OverlayNames.mac(address))) {
-      // Engine 28 chooses a random hardware address unless it got one with the container's
-      // creation.
-      // Peers may have learned that one, so the kernel is to announce the change.
-      Repairs announce = new Repairs(); // Its errors, as without IPv6, must not prevent the change.
+      // Engine 28 picks a random MAC unless one was given when the container was created. Peers may
+      // have learned that MAC, so the kernel is told to announce the change.
+      Repairs announce = new Repairs(); // Ignores errors, as on a host without IPv6.
       for (String setting :
           List.of(
               "/proc/sys/net/ipv4/conf/" + device.name() + "/arp_notify",
@@ -144,7 +144,7 @@ record ContainerInterfaces(
       return;
     }
     try (Netlink host = Netlink.open(0, Netlink.ROUTE)) {
-      // If the host's end has the MTU, the container has chosen another one by itself.
+      // If the host's end already has the MTU, the container has changed its own on purpose.
       Optional<Link> port = Links.read(host).numbered(device.peer());
       if (port.filter(end -> end.peer() == device.index() && end.mtu() != mtu).isPresent()) {
         kernel.change(LinkChanges.mtu(device.index(), mtu));
@@ -177,8 +177,8 @@ record ContainerInterfaces(
       throws IOException {
     Address own = Address.of(address);
     kernel.change(Route.of(REPLIES, Address.any(own.isIpv6()), device.index(), router).addition());
-    // The kernel notes the MTU of a path in one route, and a socket without an address looks in the
-    // main table. So that table counts wherever it leads over the same device.
+    // The kernel stores a path MTU in one route, and an unbound socket looks in the main table. So
+    // the main table is tried first, but only for routes through this device's group.
     kernel.change(LinkChanges.group(device.index(), REPLIES));
     List<RoutingRule> present = RoutingRule.read(kernel);
     for (RoutingRule rule :

@@ -11,7 +11,10 @@ import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** Answers this node's containers as long as it has overlay networks. Not thread-safe. */
+/**
+ * Runs DNS for this node's containers while the node has overlay networks, and keeps the records of
+ * the {@link StandIn}, which answers while the daemon is down. Not thread-safe.
+ */
 final class ContainerNames implements Closeable {
   private static final Duration PATIENCE = Duration.ofSeconds(3);
 
@@ -24,8 +27,8 @@ final class ContainerNames implements Closeable {
   }
 
   /**
-   * Listens in new containers, before rules send their questions there. Returns those rules, by the
-   * first process of each container.
+   * Starts a resolver in each new container. Returns the nftables rules that redirect DNS queries
+   * to these resolvers, by container PID.
    */
   Map<Long, List<String>> prepare(
       Endpoints endpoints, NodeLayout layout, List<NetworkedContainer> containers) {
@@ -34,9 +37,9 @@ final class ContainerNames implements Closeable {
   }
 
   /**
-   * Replaces what is answered.
+   * Replaces the records, and starts or stops the name server as needed.
    *
-   * @throws IOException if another program has a port, or the host lacks an address
+   * @throws IOException if another program has a port, or the host does not have an address
    */
   void answer(Endpoints endpoints, NodeLayout layout, List<NetworkedContainer> containers)
       throws IOException {

@@ -1,8 +1,8 @@
 package io.skep.agent.network;
 
 /**
- * A difference that a program must remove.
+ * A shell command that repairs a network setting.
  *
- * @param what for people; empty if it is nobody's fault
+ * @param what what was wrong, for the log; empty for a routine change that is not reported
  */
 record Correction(String what, String command) {}

@@ -12,13 +12,13 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * Tells dead hosts by a TCP connection to the gossip port that is neither accepted nor refused.
+ * Detects dead hosts: those that neither accept nor refuse a TCP connection to the gossip port.
  * Thread-safe.
  */
 final class DeadHosts {
   private static final int GOSSIP_PORT = 7946;
 
-  /** Allows for one lost packet, which is sent again after a second. */
+  /** Allows for one lost SYN, which is retransmitted after a second. */
   private static final int PATIENCE_MILLIS = 1_300;
 
   private static final long INTERVAL = Duration.ofSeconds(2).toNanos();
@@ -28,7 +28,7 @@ final class DeadHosts {
   private final Map<String, Result> results = new ConcurrentHashMap<>();
   private final Set<String> trying = ConcurrentHashMap.newKeySet();
 
-  /** Returns the last result, and tries again in the background if that is due. */
+  /** Returns the latest result, and probes again in the background if that is too old. */
   boolean isDead(Peer node) {
     String address = node.address();
     Result last = results.get(address);

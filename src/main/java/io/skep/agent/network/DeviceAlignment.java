@@ -15,7 +15,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 
-/** Creates, corrects and removes the VXLAN devices of this node. Touches no other device. */
+/** Creates, repairs and removes Skep's VXLAN devices on this node. Touches no other device. */
 final class DeviceAlignment {
   private final Netlink kernel;
   private final Repairs repairs;
@@ -25,11 +25,7 @@ final class DeviceAlignment {
     this.repairs = repairs;
   }
 
-  /**
-   * Reads the devices, and changes them so that these remain.
-   *
-   * @param port the UDP port of overlay networks
-   */
+  /** Makes the kernel's VXLAN devices match the desired ones. */
   void align(List<VxlanDevice> wanted, int port) throws IOException {
     Links host = Links.read(kernel);
     Map<String, Link> present = new TreeMap<>(host.byName());
@@ -57,7 +53,7 @@ final class DeviceAlignment {
     }
   }
 
-  /** Changes only the tables of devices that have not changed otherwise since they were written. */
+  /** Updates only neighbour and FDB entries. The lists must hold the same devices, in order. */
   void entriesSince(List<VxlanDevice> before, List<VxlanDevice> wanted) {
     for (int i = 0; i < wanted.size(); i++) {
       VxlanDevice old = before.get(i).without(wanted.get(i));
@@ -89,7 +85,7 @@ final class DeviceAlignment {
     NewLink link = new NewLink(device.name(), device.mac(), device.deviceMtu(), 0);
     kernel.change(LinkChanges.addVxlan(link, device.vxlan(port), bridged));
     int index = Links.index(kernel, device.name());
-    // Marked at once: if its bridge has just gone, the next step fails, and it must be found again.
+    // Marks it first: the next step fails if the bridge is gone, and a retry must recognize it.
     kernel.change(LinkChanges.alias(index, VxlanDevice.ALIAS));
     if (bridged) {
       kernel.change(LinkChanges.master(index, Links.index(kernel, device.master())));
@@ -106,7 +102,7 @@ final class DeviceAlignment {
     common(kernel, repairs, there, device.deviceMtu(), device.addresses());
   }
 
-  /** Gives any device of this node its MTU and its addresses, and sets it up. */
+  /** Gives a device of any kind its MTU and addresses, and sets it up. */
   static void common(Netlink kernel, Repairs repairs, Link there, int mtu, Set<Address> addresses) {
     if (there.mtu() != mtu) {
       repairs.differs(

@@ -12,36 +12,35 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Delays the stop signal of a task that gets no new connections any more, so that it loses no
- * request. That is free while another task serves. Otherwise clients are refused in the meantime,
- * so the delay is short.
+ * Delays the stop signal of a task that no longer gets new connections, so that no request is lost.
+ * Waiting costs nothing while another task of the service is ready. Otherwise clients are refused
+ * in the meantime, so the delay is short.
  */
 final class Drain {
   private static final Logger LOG = LoggerFactory.getLogger(Drain.class);
 
-  /** How long the last task of a service may take for a request. */
+  /** The maximum wait for open requests if the service has no other ready task. */
   static final Duration LAST_REQUESTS = Duration.ofSeconds(2);
 
-  /** How long it takes until an unhealthy task's report has reached all nodes and their clients. */
+  /** The time until all nodes and their DNS clients have dropped an unhealthy task. */
   private static final Duration WITHDRAWAL = NameAnswers.REMEMBERED.plusSeconds(1);
 
-  /** The interval at which a container's open requests are counted. */
   private static final Duration LOOK = Duration.ofMillis(50);
 
-  /** What a task waits for. */
+  /** What a stopping task waits for. */
   enum Awaited {
-    /** Clients that still know its address from a name. */
+    /** Clients that may have its address in their DNS cache. */
     CLIENTS,
     /** All its open requests. */
     REQUESTS,
-    /** Those younger than {@link #LAST_REQUESTS}; an idle websocket looks like an old one. */
+    /** Requests within {@link #LAST_REQUESTS}; an idle WebSocket looks like an old request. */
     RECENT_REQUESTS,
     NOTHING
   }
 
   private Drain() {}
 
-  /** Decides what a task still waits for, so long after it was told to stop. */
+  /** Decides what a task still waits for, given the time since it was told to stop. */
   static Awaited awaited(NetworkState state, String id, Duration elapsed, Duration limit) {
     if (elapsed.compareTo(limit) >= 0) {
       return Awaited.NOTHING;
@@ -55,7 +54,7 @@ final class Drain {
         : Awaited.REQUESTS;
   }
 
-  /** Whether an unhealthy task still waits. Its open requests do not count, as they may hang. */
+  /** Whether an unhealthy task must still wait. Ignores its open requests, which may hang. */
   static boolean withdraws(NetworkState state, String id, Duration elapsed, Duration limit) {
     TaskEndpoint task = state.tasks().get(id);
     return elapsed.compareTo(WITHDRAWAL) < 0
@@ -86,15 +85,15 @@ final class Drain {
   }
 
   /**
-   * Waits until the task may be stopped.
+   * Waits until a healthy task may be stopped.
    *
-   * @param state is asked again and again, as the other tasks may stop or fail too
-   * @param pid the first process of its container
+   * @param state is polled, because the other tasks may stop or fail too
+   * @param pid the main process of the task's container
    */
   static void run(Supplier<NetworkState> state, String task, long pid, Duration limit)
       throws InterruptedException {
     long begin = System.nanoTime();
-    // Connections that were passed on just before count as well, so one look is not enough.
+    // Two idle polls in a row are needed, as a connection may just have been forwarded.
     for (int quiet = 0; quiet < 2; ) {
       boolean busy =
           switch (awaited(state.get(), task, Duration.ofNanos(System.nanoTime() - begin), limit)) {

@@ -20,9 +20,9 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 
-/** The two ends of a probe that sends small and then full-sized packets, and gets them back. */
+/** The client and server of an echo probe, which sends a small and then a full-sized packet. */
 final class Echoes {
-  /** Several packets, which the buffers of both ends can hold. */
+  /** Several packets, but no more than the socket buffers of both ends can hold. */
   private static final int TRANSFER = 30_000;
 
   private static final int MOST_CONNECTIONS = 1024;
@@ -31,7 +31,7 @@ final class Echoes {
   private static final int LIMIT_MILLIS = 5_000;
   private static final int AGAIN_MILLIS = 250;
 
-  /** How far a probe has come. */
+  /** Which packets were echoed. */
   enum Outcome {
     NOTHING,
     SMALL,
@@ -40,7 +40,7 @@ final class Echoes {
 
   private Echoes() {}
 
-  /** Opens a socket at an address of this thread's network namespace, on a free port. */
+  /** Opens a server socket on a free port, in this thread's network namespace. */
   static NetworkChannel listen(String protocol, String address) throws IOException {
     NetworkChannel channel =
         protocol.equals("tcp")
@@ -49,7 +49,7 @@ final class Echoes {
     return bound(channel, address);
   }
 
-  /** Opens the socket for {@link #send} in the same way. */
+  /** Opens a client socket for {@link #send}, in this thread's network namespace. */
   static NetworkChannel client(String protocol, String address) throws IOException {
     return protocol.equals("tcp")
         ? bound(SocketChannel.open(StandardProtocolFamily.INET), address)
@@ -65,7 +65,7 @@ final class Echoes {
     }
   }
 
-  /** Answers at a socket from {@link #listen} until it is closed. */
+  /** Echoes on a socket from {@link #listen} until the socket is closed. */
   static void serve(NetworkChannel channel, Executor threads) {
     try {
       if (channel instanceof ServerSocketChannel server) {
@@ -88,7 +88,7 @@ final class Echoes {
     try {
       channel.send(data, to);
     } catch (IOException refused) {
-      // The sender notices it.
+      // The client sees this as a lost probe.
     }
   }
 
@@ -98,20 +98,16 @@ final class Echoes {
       client.getOutputStream().write(client.getInputStream().readNBytes(1));
       client.getOutputStream().write(client.getInputStream().readNBytes(TRANSFER));
     } catch (IOException broken) {
-      // The sender notices it.
+      // The client sees this as a lost probe.
     }
   }
 
-  /**
-   * Sends a probe by a socket from {@link #client}, and closes that.
-   *
-   * @param mtu the size of a full datagram; TCP finds that itself
-   */
+  /** Sends a probe and closes the socket. The MTU sets the size of the large UDP datagram. */
   static Outcome send(NetworkChannel channel, InetSocketAddress to, int mtu) {
     Outcome reached = Outcome.NOTHING;
     try (channel) {
       if (channel instanceof SocketChannel stream) {
-        // A full buffer would block the sender for minutes.
+        // Closes on a timer, as a full send buffer would block the write for minutes.
         CompletableFuture.delayedExecutor(LIMIT_MILLIS, TimeUnit.MILLISECONDS)
             .execute(() -> ProbeTransfers.close(stream));
         stream.connect(to);
@@ -146,7 +142,7 @@ final class Echoes {
           return;
         }
       } catch (SocketTimeoutException again) {
-        // It may have been lost by chance.
+        // Resends, as one packet may be lost by chance.
       }
     }
     throw new SocketTimeoutException();

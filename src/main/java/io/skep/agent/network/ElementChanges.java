@@ -12,16 +12,16 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Changes the elements of a table of {@link VirtualIps} in one step. A changed task concerns every
- * container of its networks, and {@code nft} would take 20 ms or more for each.
+ * Atomically updates the set and map elements of a {@link VirtualIps} nftables table over netlink.
+ * A changed task affects every container of its networks, and {@code nft} takes 20 ms or more each.
  */
 final class ElementChanges {
   private static final Logger LOG = LoggerFactory.getLogger(ElementChanges.class);
 
-  /** More would not fit into the socket's buffer, or into an attribute. */
+  /** More elements would not fit into the socket's buffer, or into an attribute. */
   private static final int MOST = 400;
 
-  // Constants of the kernel's interface.
+  // From linux/netlink.h, netfilter.h, netfilter/nfnetlink.h and netfilter/nf_tables.h.
   private static final int BEGIN = 16;
   private static final int END = 17;
   private static final byte NFTABLES = 10;
@@ -46,7 +46,7 @@ final class ElementChanges {
 
   private ElementChanges() {}
 
-  /** Returns the changes; empty if there are too many, or more than elements differ. */
+  /** Returns empty if there are too many changes, or the tables differ in more than elements. */
   static Optional<ElementChanges> between(Ruleset before, Ruleset now) {
     if (!now.table().equals(VirtualIps.TABLE)
         || !before.declared().equals(now.declared())
@@ -71,7 +71,7 @@ final class ElementChanges {
     return count == 0;
   }
 
-  /** Writes them beside a process, and returns whether the kernel has taken them. */
+  /** Applies the changes in the network namespace of a process; returns whether that succeeded. */
   boolean write(long pid) {
     try (Netlink kernel = Netlink.open(pid, Netlink.NETFILTER)) {
       kernel.ask(request, none -> {});
@@ -114,7 +114,7 @@ final class ElementChanges {
         .attribute(CHAIN, text.substring("goto ".length()));
   }
 
-  /** Encodes an address, or an address and a mark. */
+  /** Encodes an address, or a concatenation {@code ADDRESS . MARK}. */
   private static byte[] bytes(String text) {
     String[] parts = text.split(" \\. ", -1);
     byte[] address = InetAddress.ofLiteral(parts[0]).getAddress();

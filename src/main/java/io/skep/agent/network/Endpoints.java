@@ -11,7 +11,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/** The tasks of each service that take connections, in an order that all nodes agree on. */
+/** The tasks of each service that accept connections, in an order that all nodes agree on. */
 final class Endpoints {
   private final NetworkState state;
   private final Map<String, List<TaskEndpoint>> ready = new HashMap<>();
@@ -35,7 +35,6 @@ final class Endpoints {
     return state;
   }
 
-  /** The ready tasks of a service. */
   List<TaskEndpoint> of(String service) {
     return ready.getOrDefault(service, List.of());
   }
@@ -52,7 +51,7 @@ final class Endpoints {
     return addresses;
   }
 
-  /** The IPv6 address that belongs to an IPv4 address; empty if the network has no IPv6. */
+  /** The IPv6 address that is paired with an IPv4 address; empty if the network has no IPv6. */
   String ipv6(String network, String address) {
     List<IpamPool> pools = withIpv6.get(network);
     return pools == null ? "" : DualStack.ipv6(pools, address);

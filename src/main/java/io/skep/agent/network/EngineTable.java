@@ -11,15 +11,15 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Lets the routing mesh pass the nftables backend of Docker 29. That has no chain for users, and
- * drops what it has not published itself, so the rule must be in the engine's own table.
+ * Lets the routing mesh pass the nftables backend of Docker 29. That backend has no chain for
+ * users, and drops ports that it has not published, so the rule must be in the engine's own table.
  */
 final class EngineTable {
   private static final String TABLE = "docker-bridges";
   private static final String CHAIN = "filter-FORWARD";
   private static final String COMMENT = "skep-mesh";
 
-  // Constants of the kernel's interface.
+  // From linux/netfilter.h, netfilter/nfnetlink.h and netfilter/nf_tables.h.
   private static final int GET_RULES = 10 << 8 | 7;
   private static final int HEADER = 4;
   private static final int OF_TABLE = 1;
@@ -32,7 +32,7 @@ final class EngineTable {
 
   private EngineTable() {}
 
-  /** Returns what adds or removes the rule; nothing if the engine has another backend. */
+  /** Returns the commands that add or remove the rule; none if the engine uses iptables. */
   static List<Correction> corrections(boolean wanted) throws IOException {
     List<Correction> all = new ArrayList<>();
     for (Map.Entry<String, Byte> family : FAMILIES.entrySet()) {
@@ -45,7 +45,7 @@ final class EngineTable {
                 all.add(
                     new Correction("", "nft delete rule " + chain + " handle " + rule.handle())));
       } else if (ours.isEmpty() && !rules.isEmpty()) {
-        // The engine writes its table anew at each of its starts, which is nobody's fault.
+        // No description, as this is routine: the engine rewrites its table whenever it starts.
         all.add(
             new Correction(
                 "",

@@ -21,9 +21,12 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.slf4j.LoggerFactory;
 
-/** Answers what managers ask to find faults in the swarm's networks. Thread-safe. */
+/**
+ * Runs this node's part of the managers' network checks, such as {@code skep net check}: probes
+ * other nodes and tasks, and reports routes and firewall problems. Thread-safe.
+ */
 final class FaultFinder implements AutoCloseable {
-  /** Probes end after this time, in case the manager that wanted them is gone. */
+  /** A check is closed after this time, in case the manager that opened it is gone. */
   private static final int LONGEST_SECONDS = 60;
 
   private final NodeId self;
@@ -34,7 +37,7 @@ final class FaultFinder implements AutoCloseable {
   private volatile Supplier<NetworkState> state = () -> NetworkState.NONE;
   private volatile LostPackets lost = LostPackets.NONE;
 
-  /** By whether it tries only sizes, which the leader does by itself. Guarded by this. */
+  /** At most two: key true is the leader's periodic check of packet sizes. Guarded by this. */
   private final Map<Boolean, Check> running = new HashMap<>();
 
   private long checks;
@@ -53,10 +56,10 @@ final class FaultFinder implements AutoCloseable {
   }
 
   /**
-   * Sets where it learns how the node's networks are doing. All are asked from any thread.
+   * Sets the sources of the node's network status. They may be called from any thread.
    *
-   * @param problem why the last round failed; empty if it did not
-   * @param heldPorts the published ports that other programs keep, as in {@code 22/tcp}
+   * @param problem why the last reconciliation failed; empty if it did not
+   * @param heldPorts the published ports that other programs occupy, as in {@code 22/tcp}
    */
   void watch(
       Supplier<String> problem, Supplier<NetworkState> state, Supplier<List<String>> heldPorts) {
@@ -64,7 +67,7 @@ final class FaultFinder implements AutoCloseable {
     host = new HostReading(self, containers, problem, state, heldPorts);
   }
 
-  /** Removes what a daemon has left that was killed during a check. */
+  /** Removes the probe rules and devices of a daemon that was killed during a check. */
   synchronized void cleanUp() {
     try {
       if (running.isEmpty() && RuleChanges.tables().contains(TunnelProbes.NAME)) {
@@ -78,7 +81,7 @@ final class FaultFinder implements AutoCloseable {
     }
   }
 
-  /** Answers a question; may take some seconds. */
+  /** May block for some seconds. */
   AgentAnswer answer(AgentQuestion question) throws InterruptedException {
     try {
       return switch (question) {
@@ -95,7 +98,7 @@ final class FaultFinder implements AutoCloseable {
     }
   }
 
-  /** Which packets of this node are lost; empty if none are. */
+  /** Returns the node conditions for packet loss that the last periodic check found. */
   List<NodeCondition> packetLoss() {
     return lost.conditions(System.nanoTime());
   }

@@ -10,15 +10,15 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Rules on the host that are not Skep's, and that judge a packet on their own: what one of them
- * drops, no other can let pass.
+ * One independent set of firewall rules on the host, other than Skep's. A packet that one such set
+ * drops cannot be accepted by another.
  *
- * @param place a table of nftables, such as {@code inet filter}, or a program, such as {@code
- *     ip6tables-legacy}
- * @param rules in the form in which that program loads them
+ * @param place an nftables table, such as {@code inet filter}, or an iptables program, such as
+ *     {@code ip6tables-legacy}
+ * @param rules in the format that {@link #loader} reads
  */
 record Firewall(Kind kind, String place, String rules) {
-  /** Prints what {@link #parse} reads. */
+  /** Prints all firewalls for {@link #parse}, each after a line {@code @ NAME}. */
   static final String SCRIPT =
       """
       nft list tables | while read -r _ family name; do
@@ -38,17 +38,17 @@ record Firewall(Kind kind, String place, String rules) {
   private static final Pattern BASE_CHAIN =
       Pattern.compile("chain (\\S+) \\{\\s+(?:comment .*\\s+)?type (\\w+) hook (\\w+) ");
 
-  /** A device by its number, which cannot be loaded where the device is missing. */
+  /** Matches iif and oif, which use device indexes and so fail to load if the device is missing. */
   private static final Pattern NUMBERED = Pattern.compile("\\b([io]if) ((?:!= )?(?:\"|\\{ \"))");
 
   private static final Pattern HOOKED =
       Pattern.compile("hook \\w+ (?:device \"([^\"]+)\"|devices = \\{([^}]*)})");
 
-  /** A ban by a list of ipset, as fail2ban writes it. The list is not in the rules. */
+  /** A ban by an ipset, as fail2ban writes it. Skipped, as the set is not part of the rules. */
   private static final Pattern BAN =
       Pattern.compile("-A .*-m set --match-set .* -j (DROP|REJECT)\\b.*");
 
-  /** Who keeps the rules, which decides the syntax of changes. */
+  /** The tool that manages the rules, which determines the syntax of changes. */
   enum Kind {
     NFTABLES,
     IPTABLES,
@@ -76,7 +76,7 @@ record Firewall(Kind kind, String place, String rules) {
     return all.stream().filter(each -> !each.rules().isBlank()).toList();
   }
 
-  /** Whether iptables-nft has printed all that is in this table of nftables. */
+  /** Whether this nftables table is fully covered by the output of iptables-nft-save. */
   private static boolean isOfIptables(String table, Map<String, String> parts) {
     String[] words = table.split(" ", 2);
     return parts
@@ -90,7 +90,7 @@ record Firewall(Kind kind, String place, String rules) {
   }
 
   private static Firewall ofTable(String table, String text) {
-    // A table with an owner would end with the program that loads it.
+    // A table with the owner flag would be deleted when the nft process that loads it exits.
     String rules =
         NUMBERED.matcher(text).replaceAll("$1name $2").replaceAll("(?m)^\\s*flags owner.*\n", "");
     return new Firewall(
@@ -115,12 +115,12 @@ record Firewall(Kind kind, String place, String rules) {
     return new Firewall(kind, program, rules.toString());
   }
 
-  /** Whether it is a table of nftables, and not the rules of a program of iptables. */
+  /** Whether this is an nftables table rather than a set of iptables rules. */
   boolean isTable() {
     return place.contains(" ");
   }
 
-  /** Its name for people. */
+  /** The name to show to users. */
   String name() {
     return switch (kind) {
       case NFTABLES -> "the nftables table " + place;
@@ -130,19 +130,18 @@ record Firewall(Kind kind, String place, String rules) {
     };
   }
 
-  /** Whether any of its rules or policies stops packets. */
   boolean stopsAny() {
     return Pattern.compile("\\b(drop|reject|DROP|REJECT)\\b").matcher(rules).find();
   }
 
-  /** Whether it leaves packets to a program, which a copy of its rules would lack. */
+  /** Whether it queues packets to a user-space program, which a copy of the rules won't have. */
   boolean asksAProgram() {
     return Pattern.compile("(?m)-j (NF)?QUEUE\\b|\\squeue( (to|num|flags|bypass)\\b|$)")
         .matcher(rules)
         .find();
   }
 
-  /** The names of a table's chains that filter at a hook, such as {@code forward}. */
+  /** The names of the table's base chains that filter at a hook, such as {@code forward}. */
   List<String> chainsAt(String hook) {
     List<String> all =
         BASE_CHAIN
@@ -151,14 +150,14 @@ record Firewall(Kind kind, String place, String rules) {
             .filter(chain -> chain.group(2).equals("filter") && chain.group(3).equals(hook))
             .map(chain -> chain.group(1))
             .toList();
-    // iptables refuses a chain of its own once nft has written to it.
+    // Skips the chain that iptables owns, as iptables rejects it once nft has written to it.
     boolean shared = all.size() > 1 && place.matches("ip6? filter");
     return all.stream()
         .filter(name -> !shared || !name.equals(hook.toUpperCase(Locale.ROOT)))
         .toList();
   }
 
-  /** The devices to which its chains are bound. */
+  /** The devices to which its netdev chains are bound. */
   List<String> devices() {
     return HOOKED
         .matcher(rules)
@@ -172,12 +171,12 @@ record Firewall(Kind kind, String place, String rules) {
         .toList();
   }
 
-  /** The program that loads {@link #rules} and {@link #withoutRules} from its input. */
+  /** The command that loads {@link #rules} or {@link #withoutRules} from standard input. */
   String loader() {
     return isTable() ? "nft -f -" : place + "-restore";
   }
 
-  /** What takes its rules away again. */
+  /** Returns the input for {@link #loader} that removes the rules again. */
   String withoutRules() {
     return isTable()
         ? "table %s\ndelete table %s\n".formatted(place, place)

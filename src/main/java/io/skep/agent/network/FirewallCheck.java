@@ -11,14 +11,14 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * Sends probes through copies of a host's firewalls: first through all, then the lost ones through
- * each alone, and last through all with the rules that should help.
+ * Sends probes through copies of a host's firewalls in a {@link ProbeHost}: first through all, then
+ * the lost probes through each alone, and last through all with the suggested allow rules added.
  */
 final class FirewallCheck {
-  /** New devices may need a moment, after which TCP repeats its first packet. */
+  /** New devices may drop the first SYN, and TCP retransmits it only after a second. */
   private static final Duration WITHOUT_FIREWALL = Duration.ofSeconds(2);
 
-  /** The kernel passes a probe on while it is sent, so a lost one needs no long wait. */
+  /** The kernel forwards a probe during the send call, so a short wait is enough to detect loss. */
   private static final Duration WITH_FIREWALL = Duration.ofMillis(300);
 
   private FirewallCheck() {}
@@ -61,7 +61,8 @@ final class FirewallCheck {
         }
         helped.addAll(host.passing(blocked, WITH_FIREWALL));
       }
-      // Only a packet that leaves shows its address, and a missing firewall may be what changes it.
+      // Masquerading can be tested only if outbound packets pass, and only with all firewalls
+      // loaded, because an unchecked one may be what masquerades.
       List<FirewallProbe> bare = new ArrayList<>();
       if (unchecked.isEmpty()
           && blocked.stream()
@@ -74,7 +75,7 @@ final class FirewallCheck {
     }
   }
 
-  /** The probes that pass without any firewall; the others would prove nothing. */
+  /** Returns the probes that pass without any firewall; the others would prove nothing. */
   static Set<FirewallProbe> working(ProbeHost host, List<FirewallProbe> probes) throws IOException {
     Set<FirewallProbe> passed = new HashSet<>(host.passing(probes, WITH_FIREWALL));
     List<FirewallProbe> late = probes.stream().filter(probe -> !passed.contains(probe)).toList();
@@ -85,7 +86,7 @@ final class FirewallCheck {
     return passed;
   }
 
-  /** The probes that each firewall stops on its own. All are loaded before and afterwards. */
+  /** Returns the probes that each firewall blocks alone. All are loaded before and afterwards. */
   private static Map<Firewall, List<FirewallProbe>> stoppers(
       ProbeHost host, List<Firewall> loaded, List<FirewallProbe> blocked)
       throws IOException, InterruptedException {

@@ -12,7 +12,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** Writes the commands that let probes pass a firewall, in that firewall's own syntax. */
+/** Writes the commands that let blocked probes pass a firewall, in that firewall's own syntax. */
 final class FirewallCommands {
   private final HostDevices host;
 
@@ -20,7 +20,7 @@ final class FirewallCommands {
     this.host = host;
   }
 
-  /** The commands for people. */
+  /** Returns the commands to suggest to the operator. */
   List<String> opening(Firewall firewall, Collection<FirewallProbe> probes) {
     return switch (firewall.kind()) {
       case NFTABLES, IPTABLES -> direct(firewall, probes);
@@ -30,7 +30,7 @@ final class FirewallCommands {
     };
   }
 
-  /** Commands with that effect which need only the kernel's tools, for a copy of the firewall. */
+  /** Returns equivalent commands that need only nft or iptables, for a copy of the firewall. */
   static List<String> direct(Firewall firewall, Collection<FirewallProbe> probes) {
     if (!firewall.isTable()) {
       return rules(firewall, probes)
@@ -69,7 +69,7 @@ final class FirewallCommands {
     if (firewall.kind() == Kind.UFW) {
       return (firewall.place().startsWith("ip6") ? "ufw6-user-" : "ufw-user-") + hook;
     }
-    // The engine moves its own chains to the top of FORWARD again and again.
+    // Prefers DOCKER-USER, as the engine keeps moving its own chains to the top of FORWARD.
     return hook.equals("forward") && firewall.rules().contains("-A FORWARD -j DOCKER-USER\n")
         ? "DOCKER-USER"
         : hook.toUpperCase(Locale.ROOT);
@@ -88,14 +88,12 @@ final class FirewallCommands {
                           probe.from().isIpv6() ? "ipv6" : "ipv4",
                           probe.from().address(),
                           probe.to().port()));
-      // No zone stops these; a policy or a setting of the operator's does.
+      // No zone blocks these, only a policy or setting of the operator's, so no command is known.
       case MESH, MESH_ARRIVING, INTO_TUNNEL -> Stream.empty();
     };
   }
 
-  /**
-   * A pattern with the first digit, as {@code ov+} would also trust a host's {@code ovs} devices.
-   */
+  /** A wildcard that keeps the first digit, as {@code ov+} would also match {@code ovs} devices. */
   private static String withLaterOnes(Device bridge) {
     return bridge.name().replaceFirst("^(ov[0-9]).*", "$1+");
   }
@@ -104,12 +102,12 @@ final class FirewallCommands {
     return lasting("--zone=trusted --change-interface=" + device);
   }
 
-  /** Changes the running and the stored rules; a reload would also remove the engine's. */
+  /** Changes both the running and the stored rules, as a reload would remove the engine's rules. */
   private static Stream<String> lasting(String arguments) {
     return Stream.of("firewall-cmd " + arguments, "firewall-cmd --permanent " + arguments);
   }
 
-  /** The option for the zone of a device; empty for the default zone. */
+  /** Returns the {@code --zone} option for a device; empty for the default zone. */
   private static String zone(Firewall firewall, String device) {
     String name = Pattern.quote(device);
     return Pattern.compile(
@@ -125,7 +123,7 @@ final class FirewallCommands {
         .orElse("");
   }
 
-  /** The commands that give the packets of a bridge's containers the address of the host. */
+  /** Returns the commands that masquerade the outbound packets of a bridge's containers. */
   List<String> masquerading(List<Firewall> firewalls, FirewallProbe probe) {
     String bridge = probe.from().device();
     String outer = probe.to().device();

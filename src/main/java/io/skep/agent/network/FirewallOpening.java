@@ -7,31 +7,30 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * A rule that lets packets pass, which each kind of firewall writes in its own way. An empty text
- * or 0 matches any.
+ * A rule that accepts packets, printable for each kind of firewall. An empty string or 0 matches
+ * any.
  *
  * @param hook such as {@code input} or {@code forward}
- * @param in the device by which they arrive; a star at its end stands for any rest
- * @param out the device by which they leave
- * @param port their destination port
+ * @param in the input device; may end with the wildcard {@code *}
+ * @param out the output device
+ * @param port the destination port
  */
 record FirewallOpening(
     String hook, String in, String out, State state, String source, String protocol, int port) {
   private static final String OVERLAYS = "ov*";
 
-  /** What the kernel must know of their connection. */
+  /** The conntrack state to match. */
   enum State {
     ANY,
-    /** It goes to a published port. */
+    /** The connection was DNATed, as those to published ports are. */
     TRANSLATED,
-    /** It was let pass before. */
     ESTABLISHED
   }
 
   /**
-   * Returns the rules for a probe. They also cover the bridges that the node may get later.
+   * Returns the rules that let a probe pass, including through bridges that are created later.
    *
-   * @param byState whether the firewall can tell translated connections from others
+   * @param byState whether the firewall can match on conntrack state
    */
   static List<FirewallOpening> of(FirewallProbe probe, boolean byState) {
     End to = probe.target();
@@ -54,9 +53,9 @@ record FirewallOpening(
   }
 
   /**
-   * Returns the rule that spares a probe a filter of the reverse path, if these rules of nftables
-   * have one. The host has no route into an overlay, and that to a client behind another node only
-   * for the packet's mark.
+   * Returns the rule that exempts a probe from a reverse-path filter, if the nftables rules have
+   * one. The filter would drop it, because the host has no route into an overlay, and routes to a
+   * client behind another node only by the packet's mark.
    */
   static Optional<FirewallOpening> pastReversePath(FirewallProbe probe, String rules) {
     boolean bridged = probe.way() == Way.OVERLAY && rules.contains("fib saddr .");
@@ -76,7 +75,7 @@ record FirewallOpening(
         .toList();
   }
 
-  /** Skep's own rules let nothing else through the device of the mesh, so it needs no port. */
+  /** Needs no port for the mesh device, as Skep's own rules let nothing else through it. */
   private static List<FirewallOpening> published(FirewallProbe probe) {
     End to = probe.target();
     return List.of(
@@ -94,7 +93,6 @@ record FirewallOpening(
     return new FirewallOpening(hook, in, out, State.ANY, source, "udp", port);
   }
 
-  /** The rule for {@code nft}. */
   String forNftables() {
     return words(
         with("iifname \"%s\"", in),
@@ -109,7 +107,7 @@ record FirewallOpening(
         "accept");
   }
 
-  /** The arguments for {@code iptables} behind the chain. */
+  /** Returns the {@code iptables} arguments that follow the chain name. */
   String forIptables() {
     return words(
         with("-i %s", device(in)),
@@ -124,7 +122,7 @@ record FirewallOpening(
         "-j ACCEPT");
   }
 
-  /** The command of ufw, which knows no states. */
+  /** Returns the whole {@code ufw} command. ufw cannot match on state. */
   String forUfw() {
     return words(
         hook.equals("forward") ? "ufw route prepend allow" : "ufw prepend allow",
@@ -134,7 +132,7 @@ record FirewallOpening(
         with("to any port " + port + " proto %s", protocol));
   }
 
-  /** Returns a text as one word of a command. */
+  /** Quotes a string for the shell, if necessary. */
   static String quoted(String text) {
     return text.matches("[A-Za-z0-9_.+-]+") ? text : "'" + text.replace("'", "'\\''") + "'";
   }

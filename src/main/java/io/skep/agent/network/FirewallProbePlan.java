@@ -19,11 +19,11 @@ import java.util.Set;
 import java.util.stream.Stream;
 
 /**
- * Chooses the connections with which a host's firewalls are probed: those that the node carries at
- * this moment, with its own devices, addresses and ports.
+ * Chooses the test connections for a check of the host's firewalls: the kinds of traffic that the
+ * node currently carries, with its own devices, addresses and ports.
  */
 final class FirewallProbePlan {
-  /** The bridges in which tasks with published ports are. */
+  /** The bridges that connect tasks with published ports. */
   static final List<String> BRIDGES =
       List.of(OverlayNames.GATEWAY_BRIDGE, OverlayNames.MESH_BRIDGE);
 
@@ -33,12 +33,12 @@ final class FirewallProbePlan {
   private static final int HTTPS = 443;
 
   /**
-   * Clients that no firewall knows. Many drop the blocks for documentation, so these are of the
-   * public sink AS112. No packet to them leaves the {@link ProbeHost}.
+   * Arbitrary internet clients, IPv4 and IPv6. Many firewalls drop the documentation ranges, so
+   * these belong to the public sink AS112. No packet to them leaves the {@link ProbeHost}.
    */
   private static final List<String> STRANGERS = List.of("192.175.48.77", "2620:4f:8000:77::1");
 
-  /** The same behind another node. */
+  /** Internet clients whose connections arrive through another node. */
   private static final List<String> FAR_STRANGERS = List.of("192.175.48.78", "2620:4f:8000:78::1");
 
   private final HostDevices host;
@@ -57,10 +57,10 @@ final class FirewallProbePlan {
   }
 
   /**
-   * Returns the probes of a node; none if it does not know its own device.
+   * Returns the probes for a node; none if its network device cannot be found.
    *
    * @param self the node; its address may be empty
-   * @param unheard the nodes whose packets do not arrive
+   * @param unheard the nodes whose packets do not arrive here
    */
   static List<FirewallProbe> of(
       HostDevices host,
@@ -88,8 +88,9 @@ final class FirewallProbePlan {
   }
 
   /**
-   * Returns the probes whose loss is a fault. A published port that is open to some clients is
-   * closed to the others on purpose. If strangers pass, only the banned clients are excused.
+   * Returns the lost probes that indicate a fault. A published port that is open to some clients is
+   * taken to be closed to the others on purpose. If it is open to arbitrary internet clients, only
+   * the probes of the banned clients are excused.
    */
   static List<FirewallProbe> blocked(Collection<FirewallProbe> tried, Set<FirewallProbe> passed) {
     List<FirewallProbe> lost = tried.stream().filter(each -> !passed.contains(each)).toList();
@@ -126,7 +127,7 @@ final class FirewallProbePlan {
         .ifPresent(own -> add(Way.UNDERLAY, "udp", from, new End("", own, sender.port())));
   }
 
-  /** The address at which the host is reached through a device. */
+  /** The host's address on a device, preferring the node's advertised address. */
   private Optional<String> own(Device device, boolean ipv6) {
     boolean advertised =
         !self.address().isEmpty()
@@ -135,7 +136,7 @@ final class FirewallProbePlan {
     return advertised ? Optional.of(self.address()) : device.address(ipv6);
   }
 
-  /** The newest bridge stands for all: it is the one that a rule for single bridges misses. */
+  /** Probes only the newest bridge, which is the one that per-bridge rules would miss. */
   private void overlay() {
     host.overlays().reversed().stream()
         .flatMap(
@@ -155,7 +156,7 @@ final class FirewallProbePlan {
             });
   }
 
-  /** Another address in the subnet of a gateway, whether that is its first or its last. */
+  /** Returns another address in a gateway's subnet, whether the gateway is first or last in it. */
   private static String neighbour(String gateway, int bits) {
     return Ipv4Block.text(Ipv4Block.address(gateway).orElseThrow() ^ bits);
   }
@@ -193,7 +194,7 @@ final class FirewallProbePlan {
         .min(Comparator.comparingInt(Peer::number));
   }
 
-  /** A stranger, and some whom the firewalls name. None if the host lacks this IP version. */
+  /** An internet client, the sources that firewalls name, and a node; only of this IP version. */
   private List<End> clients(boolean ipv6, List<Firewall> firewalls) {
     List<String> named = NamedClients.of(firewalls, ipv6, containerGateways());
     List<End> clients = new ArrayList<>();
@@ -253,7 +254,7 @@ final class FirewallProbePlan {
     }
   }
 
-  /** One port of each service before a second of any, so that a range hides no other service. */
+  /** Takes each service's first port before any second, so that a range crowds out no service. */
   private List<PortConfig> ports() {
     List<List<PortConfig>> services =
         state.services().values().stream()

@@ -12,16 +12,15 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
- * What a {@link FirewallCheck} has found.
+ * The results of a {@link FirewallCheck}.
  *
- * @param firewalls those that were probed
- * @param blocked the probes that they stop together
- * @param stoppers those of them that each stops alone
- * @param helped those of them that pass with the rules of {@link FirewallCommands}
- * @param bare the probes that leave the host with the address of their container
- * @param unchecked why other firewalls were not probed, in words
- * @param restricted the published ports that are closed to strangers on purpose, as in {@code
- *     80/tcp}
+ * @param firewalls the firewalls that were probed
+ * @param blocked the probes that are lost with all firewalls loaded
+ * @param stoppers the blocked probes that each firewall drops on its own
+ * @param helped the blocked probes that pass with the rules of {@link FirewallCommands}
+ * @param bare the probes that leave the host with their container's address
+ * @param unchecked for each firewall that was not probed, a message that says why
+ * @param restricted the published ports that only some clients may use, as in {@code 80/tcp}
  */
 record FirewallResults(
     List<Firewall> firewalls,
@@ -31,13 +30,12 @@ record FirewallResults(
     List<FirewallProbe> bare,
     List<String> unchecked,
     List<String> restricted) {
-  /** The results of no probes. */
   static FirewallResults none(List<String> unchecked) {
     return new FirewallResults(
         List.of(), List.of(), Map.of(), Set.of(), List.of(), unchecked, List.of());
   }
 
-  /** One finding for each kind of traffic, with a command for all firewalls that stop it. */
+  /** Returns a finding for each kind of blocked traffic, with the command that would allow it. */
   List<Blocked> findings(FirewallCommands commands) {
     List<Blocked> findings = new ArrayList<>();
     blocked.stream()
@@ -63,7 +61,7 @@ record FirewallResults(
     return findings;
   }
 
-  /** The ports that are closed for other nodes, as far as a command is known to open them. */
+  /** Returns the ports that are closed to other nodes, if a command is known to open them. */
   List<ClosedPort> closedPorts(FirewallCommands commands) {
     return blocked.stream()
         .filter(probe -> probe.way() == Way.UNDERLAY)
@@ -113,7 +111,7 @@ record FirewallResults(
     return names.isEmpty() ? "a firewall" : names.contains(",") ? names + "," : names;
   }
 
-  /** Empty unless the command has helped in the copy. */
+  /** Returns the command that allows the probes; empty unless it has worked in the check. */
   private String command(FirewallCommands commands, List<FirewallProbe> probes) {
     return helped.containsAll(probes)
         ? stopping(probes).stream()

@@ -18,17 +18,17 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * Connects the {@link GatewayNamespace} to the bridges of overlay networks, and keeps the host
- * silent on them.
+ * Connects the {@link GatewayNamespace} to each overlay network's bridge with a veth pair, and
+ * keeps the host itself from answering ARP or IPv6 on these bridges.
  */
 final class GatewayAlignment {
   /**
-   * How long a bridge remembers the port of an address, in hundredths of a second: 30 days. It
-   * learns nothing from frames that take the {@link Shortcuts}.
+   * 30 days, because a bridge learns no MAC addresses from the frames that the rules of {@link
+   * Shortcuts} forward past it.
    */
   private static final int AGEING = 30 * 24 * 3600 * 100;
 
-  /** The redirects that a gateway drops would use up the rate of its refusals. */
+  /** Without ICMP rate limits, as the redirects that a gateway drops would starve its rejects. */
   private static final List<KernelSetting> ROUTER =
       List.of(
           new KernelSetting("/proc/sys/net/ipv4/ip_forward", "1"),
@@ -51,13 +51,13 @@ final class GatewayAlignment {
   }
 
   /**
-   * Makes the kernel hold what is wanted, and returns the differences that there were.
+   * Makes the kernel match the desired gateways, and returns the differences that it found.
    *
-   * @throws IllegalStateException with the words of the kernel if something failed
+   * @throws IllegalStateException with the kernel's error messages if a change failed
    */
   static List<String> align(Gateways wanted, PacketSizes sizes, Links host) throws IOException {
     Repairs first = attempt(wanted, sizes, host);
-    // The engine may just have removed a bridge.
+    // Retries once with fresh devices, as the engine may just have removed a bridge.
     String errors = first.errors().isEmpty() ? "" : attempt(wanted, sizes, Links.read(0)).errors();
     if (!errors.isEmpty()) {
       throw new IllegalStateException(errors);
@@ -65,7 +65,6 @@ final class GatewayAlignment {
     return first.differences();
   }
 
-  /** Removes the gateways from all bridges. */
   static void removeAll(Links host) throws IOException {
     var _ = align(Gateways.NONE, NetworkState.NONE.sizes(), host);
   }
@@ -139,7 +138,7 @@ final class GatewayAlignment {
           bridge.name() + " answers ARP",
           () -> outside.change(LinkChanges.silent(bridge.index(), AGEING)));
     }
-    // Engines before 28 give the host an IPv6 address there, again at each of their starts.
+    // Engines before 28 give the host an IPv6 address on the bridge whenever they start.
     KernelSetting off = new KernelSetting(HostIpv6.parameter(bridge.name(), "disable_ipv6"), "1");
     if (off.differs()) {
       repairs.differs(bridge.name() + " has IPv6", off::write);

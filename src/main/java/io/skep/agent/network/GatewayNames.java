@@ -18,13 +18,13 @@ import org.xbill.DNS.Section;
 import org.xbill.DNS.Type;
 
 /**
- * The names that the engine would answer with addresses in the gateway network. All containers of a
- * node share that network, whatever their overlays, and cannot reach each other in it.
+ * The DNS names that the engine would resolve to addresses in {@code docker_gwbridge}. They must be
+ * hidden, as all overlay containers of a node share that bridge but cannot reach each other in it.
  *
- * @param names in lower case, with the reverse names of the addresses
+ * @param names in lower case, including the reverse-lookup names of the addresses
  */
 record GatewayNames(Set<String> names) {
-  /** The engine's resolver, as a container asks it. */
+  /** The engine's DNS resolver, queried from inside a container. */
   interface Resolver {
     byte[] ask(byte[] query) throws IOException;
   }
@@ -41,7 +41,7 @@ record GatewayNames(Set<String> names) {
     return new GatewayNames(names);
   }
 
-  /** Whether the engine must not get a container's question as it is. */
+  /** Whether a container's query must not be forwarded to the engine unchanged. */
   boolean hide(Message asked, NetworkedContainer client) {
     Record question = asked.getQuestion();
     String name =
@@ -51,7 +51,7 @@ record GatewayNames(Set<String> names) {
         && !client.links().containsKey(name);
   }
 
-  /** Asks for the name in each local network of a container; empty if none has it. */
+  /** Tries {@code NAME.NETWORK} in the container's non-overlay networks; empty if none has it. */
   static Optional<byte[]> inLocalNetworks(
       Message asked, NetworkedContainer client, Resolver engine) {
     Record question = asked.getQuestion();
@@ -71,7 +71,7 @@ record GatewayNames(Set<String> names) {
           return Optional.of(own.toWire());
         }
       } catch (IOException e) {
-        // The engine does not know it there, and waits for other servers.
+        // A timeout: the engine does not know the name there, and has asked upstream.
       }
     }
     return Optional.empty();

@@ -13,12 +13,13 @@ import org.slf4j.LoggerFactory;
 
 /**
  * The network namespace that has this node's gateway address in each overlay network. A sleeping
- * process holds it, so that it outlives the daemon; a mount would end with the daemon's sandbox.
+ * process keeps it alive, so that it outlives the daemon; a bind mount would vanish with the
+ * daemon's mount namespace.
  */
 final class GatewayNamespace {
   private static final Logger LOG = LoggerFactory.getLogger(GatewayNamespace.class);
 
-  /** Names the process to operators. */
+  /** Only for operators; the daemon finds the process by a marker in its environment. */
   private static final Path PID = Path.of("/run/skep-namespace.pid");
 
   private static final Path SELF = Path.of("/proc/self");
@@ -28,7 +29,7 @@ final class GatewayNamespace {
 
   private GatewayNamespace() {}
 
-  /** Returns the process that holds it; empty if there is none. */
+  /** Returns the process that keeps the namespace alive, if there is one. */
   static Optional<ProcessHandle> find() throws IOException {
     String mark = mark();
     Optional<ProcessHandle> found =
@@ -43,7 +44,7 @@ final class GatewayNamespace {
     return "skep_namespace_of=" + Files.readSymbolicLink(SELF.resolve("ns/net"));
   }
 
-  /** A container or another user can copy the mark, and must not get a way into the networks. */
+  /** Checks more than the marker, which a container or another user could copy to get access. */
   private static boolean holds(ProcessHandle process, String mark) {
     Path proc = Path.of("/proc/" + process.pid());
     try {
@@ -58,7 +59,7 @@ final class GatewayNamespace {
     }
   }
 
-  /** Makes it unless it exists, and returns its process. */
+  /** Creates the namespace unless it exists, and returns the PID of its process. */
   static long ensure() throws IOException, InterruptedException {
     Optional<ProcessHandle> found = find();
     if (found.isPresent()) {
@@ -86,7 +87,6 @@ final class GatewayNamespace {
     return holder.pid();
   }
 
-  /** Ends it, if it exists. */
   static void end() throws IOException {
     Optional<ProcessHandle> found = find();
     if (found.isPresent()) {

@@ -8,16 +8,15 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
- * The overlay networks whose gateway is in the {@link GatewayNamespace}. These are all but those
- * with the old layout, in which the host has the gateway's address.
+ * The overlay networks whose gateway address is in the {@link GatewayNamespace}: all except those
+ * created by release 0.2.0, where the host itself has that address.
  *
  * @param pid the namespace's process; 0 if there are no such networks
  */
 record Gateways(long pid, List<OverlayNetwork> networks) {
-  /** No networks. */
   static final Gateways NONE = new Gateways(0, List.of());
 
-  /** The host's end of the veth pair that leads from a network's bridge to the namespace. */
+  /** The name of the host's end of the veth pair from a network's bridge to the namespace. */
   static String port(OverlayNetwork network) {
     return "skep" + network.vxlan();
   }
@@ -26,12 +25,12 @@ record Gateways(long pid, List<OverlayNetwork> networks) {
     return device.matches("skep[0-9]+");
   }
 
-  /** The hardware address of a network's gateway, on every node. */
+  /** The MAC address of a network's gateway, which is the same on every node. */
   static String mac(OverlayNetwork network) {
     return OverlayNames.mac(OverlayNames.gateway(network));
   }
 
-  /** Whether the host has the address of this network's gateway. */
+  /** Whether the host itself has the address of this network's gateway. */
   static boolean isOnHost(OverlayNetwork network, Links host) {
     return host.named(OverlayNames.bridge(network.vxlan()))
         .filter(bridge -> bridge.has(OverlayNames.gateway(network)))

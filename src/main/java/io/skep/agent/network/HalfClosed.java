@@ -6,15 +6,15 @@ import java.io.IOException;
 import java.util.List;
 
 /**
- * Keeps the translation of a connection whose client has closed its half and waits for the answer.
- * The kernel forgets it after a minute of silence, and an open one after five days.
+ * Extends the conntrack timeout of half-closed TCP connections, so that NAT still works for a
+ * client that waits long for a response. The default is a minute, against five days for open ones.
  */
 final class HalfClosed {
   private static final String FILE = "/proc/sys/net/netfilter/nf_conntrack_tcp_timeout_close_wait";
   private static final String USUAL = "60";
   private static final String SECONDS = "432000";
 
-  /** The host's parameter is not Skep's, so the connections of the mesh get a policy. */
+  /** The host's sysctl is not Skep's to change, so mesh connections get a timeout policy. */
   private static final String POLICY =
       "ct timeout patient { protocol tcp; l3proto ip; policy = { close_wait: %s }; }\n"
           .formatted(SECONDS);
@@ -23,19 +23,19 @@ final class HalfClosed {
 
   private HalfClosed() {}
 
-  /** Does it in the network namespace of a process, unless that has a time of its own. */
+  /** Sets the sysctl in a process's network namespace, unless somebody has changed it there. */
   static void keepIn(long pid) throws IOException {
     if (ContainerSockets.open(pid, () -> HostParameters.value(FILE)).equals(USUAL)) {
       new KernelSetting(FILE, SECONDS).writeIn(pid);
     }
   }
 
-  /** The policy for a table; empty if the kernel is built without them. */
+  /** The policy's nftables declaration; empty if the kernel has no timeout policies. */
   static String declared() {
     return HAS_POLICIES ? POLICY : "";
   }
 
-  /** The rules that give it to a new connection. */
+  /** The rules that assign the policy to a new connection. */
   static List<String> rules() {
     return HAS_POLICIES ? List.of("meta l4proto tcp ct timeout set \"patient\"") : List.of();
   }

@@ -7,9 +7,9 @@ import java.net.InetSocketAddress;
 import java.util.Optional;
 
 /**
- * Makes sure that one daemon alone changes the network settings of a host. A port, unlike a file,
- * belongs to one network namespace, and is free as soon as its process has ended. This one is used
- * by nobody else: a program that listens on all addresses would not get it either.
+ * A lock that lets only one daemon change the network settings of a host. It is a bound UDP port,
+ * because a port, unlike a file, belongs to one network namespace and is freed when its process
+ * exits. Port 1 is otherwise unused, so no wildcard listener conflicts with it.
  */
 final class HostClaim implements Closeable {
   private static final InetSocketAddress PLACE = new InetSocketAddress("127.83.107.101", 1);
@@ -20,7 +20,7 @@ final class HostClaim implements Closeable {
     this.socket = socket;
   }
 
-  /** Claims this host's network settings; empty if another daemon has them. */
+  /** Returns empty if another daemon holds the lock. */
   static Optional<HostClaim> take() {
     try {
       return Optional.of(new HostClaim(new DatagramSocket(PLACE)));

@@ -13,19 +13,19 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The network devices of a host, in the order in which they were made.
+ * The network devices of a host, in order of creation.
  *
- * @param outer the name of the one with the default route; empty if there is none
+ * @param outer the name of the device with the default route; empty if there is none
  */
 record HostDevices(List<Device> all, String outer) {
-  /** A router may have the million routes of the internet; a default route is listed early. */
+  /** A router may have a million routes, but a default route is listed early. */
   private static final int MOST_ROUTES = 20_000;
 
   /**
    * A network device.
    *
-   * @param connected whether something is at its other end; for a bridge, a container
-   * @param addresses those of global scope, with their prefix lengths
+   * @param connected whether it has a carrier; for a bridge, whether a container is attached
+   * @param addresses its addresses of global scope, in CIDR notation
    */
   record Device(String name, boolean connected, List<String> addresses) {
     /** Its first address of an IP version, with the prefix length. */
@@ -33,7 +33,7 @@ record HostDevices(List<Device> all, String outer) {
       return addresses.stream().filter(each -> each.contains(":") == ipv6).findFirst();
     }
 
-    /** The same without the prefix length. */
+    /** Its first address of an IP version, without the prefix length. */
     Optional<String> address(boolean ipv6) {
       return cidr(ipv6).map(HostDevices::bare);
     }
@@ -56,8 +56,8 @@ record HostDevices(List<Device> all, String outer) {
   }
 
   /**
-   * The device by which the host sends from an address. Behind NAT, or if the address is on the
-   * loopback device, it is that of the default route.
+   * Returns the device through which the host sends from an address. That is the device of the
+   * default route if the host is behind NAT, or has put the address on {@code lo}.
    */
   static Optional<Link> sending(String address) throws IOException {
     Links links = Links.read(0);
@@ -68,7 +68,6 @@ record HostDevices(List<Device> all, String outer) {
     return own.isPresent() || address.startsWith("127.") ? own : outer(links);
   }
 
-  /** The device with the default route. */
   private static Optional<Link> outer(Links links) throws IOException {
     return Route.first(MOST_ROUTES).stream()
         .filter(route -> route.table() == Route.MAIN && route.to().length() == 0)
@@ -80,7 +79,6 @@ record HostDevices(List<Device> all, String outer) {
     return all.stream().filter(each -> each.name().equals(name)).findFirst();
   }
 
-  /** The device that has this address. */
   Optional<Device> with(String address) {
     InetAddress wanted = InetAddress.ofLiteral(address);
     return all.stream()
@@ -91,12 +89,10 @@ record HostDevices(List<Device> all, String outer) {
         .findFirst();
   }
 
-  /** The bridges of overlay networks. */
   List<Device> overlays() {
     return all.stream().filter(each -> OverlayNames.isOverlay(each.name())).toList();
   }
 
-  /** Returns an address without its prefix length. */
   static String bare(String cidr) {
     return cidr.split("/", 2)[0];
   }

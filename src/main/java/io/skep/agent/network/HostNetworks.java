@@ -16,8 +16,9 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * All that this node has set up for the swarm's networks: the kernel's settings, the sockets of
- * published ports, and the name server. Not thread-safe.
+ * Everything that this node has set up for the swarm's networks: the kernel's settings, the sockets
+ * of published ports, the name server, and the files for the {@link StandIn}, the process that
+ * takes over while the daemon is down. Not thread-safe.
  */
 final class HostNetworks implements Closeable {
   private final String self;
@@ -33,15 +34,10 @@ final class HostNetworks implements Closeable {
   private Connections connections = Connections.NONE;
   private @Nullable KernelMonitor monitor;
 
-  /** Whether the stand-in of an earlier daemon has ended. */
+  /** Whether the stand-in process of the previous daemon has been stopped. */
   private boolean relieved;
 
-  /**
-   * Begins with whatever an earlier run of the daemon has left.
-   *
-   * @param self the id of this node
-   * @param touched is called when the kernel's settings have changed
-   */
+  /** {@code onKernelChange} is called whenever the kernel's network settings have changed. */
   HostNetworks(String self, TunnelKeys keys, PublishedPorts ports, Runnable touched) {
     this.self = self;
     this.keys = keys;
@@ -50,10 +46,10 @@ final class HostNetworks implements Closeable {
   }
 
   /**
-   * Compares everything once, and returns what somebody else had changed.
+   * Reconciles everything once, and returns the changes by others that it has repaired.
    *
-   * @param losses what this node knows better than the leader's last news
-   * @param look whether to read the kernel's settings, too
+   * @param losses the failures that this node has detected since the leader's last update
+   * @param look whether to read the kernel's settings, rather than trust the last write
    */
   List<String> align(NetworkState all, Losses losses, List<NetworkedContainer> here, boolean look)
       throws InterruptedException, IOException {
@@ -80,7 +76,7 @@ final class HostNetworks implements Closeable {
     if (wanted.equals(WantedNetworks.NONE) && wanted.equals(before)) {
       return List.of();
     }
-    // A bridge that was made anew has the same name, but has lost its VXLAN device.
+    // A re-created bridge has the same name but a new index, and has lost its VXLAN device.
     boolean same = layout.bridges().equals(bridges);
     List<String> differences = write(wanted, layout.host(), now, look || !same);
     boolean repaired = same && wanted.equals(before);
@@ -101,7 +97,7 @@ final class HostNetworks implements Closeable {
     return repaired ? differences : List.of();
   }
 
-  /** Leaves the processes of this node's tasks to the stand-in. Thread-safe. */
+  /** Tells the stand-in which task processes to watch, by task ID. Thread-safe. */
   void watch(Map<String, Seen> processes) {
     standIn.watch(processes);
   }
@@ -126,14 +122,14 @@ final class HostNetworks implements Closeable {
     }
   }
 
-  /** Whether the kernel tells of changes at present. */
+  /** Whether all changes of the kernel's settings are currently notified. */
   boolean isTold() {
     return monitor != null && monitor.isListening();
   }
 
   /**
-   * Removes the gateways and their rules if the last bridge has gone since the last round. The next
-   * daemon may be of release 0.2.0, whose bridges of the same names those rules would cut off.
+   * Removes the gateways and their rules if the last overlay bridge is gone. After a downgrade to
+   * release 0.2.0, these rules would cut off that release's bridges of the same names.
    */
   void dropUnused() throws InterruptedException, IOException {
     Gateways last = before == null ? Gateways.NONE : before.gateways();
@@ -150,9 +146,9 @@ final class HostNetworks implements Closeable {
   }
 
   /**
-   * Removes everything, after {@link #close}.
+   * Removes everything when the node leaves the swarm. Call after {@link #close}.
    *
-   * @param here the containers, of which the plain ones run on
+   * @param here the node's containers; those that are not tasks keep running, and need DNS
    */
   void leave(List<NetworkedContainer> here) throws InterruptedException, IOException {
     standIn.dismiss();

@@ -19,9 +19,12 @@ import java.util.List;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Supplier;
 
-/** Finds what on this host is in the way of the swarm's networks. Thread-safe. */
+/**
+ * Diagnoses what on this host blocks the swarm's networks: firewalls, sysctls, routing rules,
+ * occupied ports and networks that release 0.2.0 created. Thread-safe.
+ */
 final class HostReading {
-  /** Longer than the node needs to repeat a round, or to add its rules for a new bridge. */
+  /** Longer than the node needs to retry a reconciliation, or to add its rules for a new bridge. */
   private static final Duration SECOND_LOOK = Duration.ofMillis(1500);
 
   private final Shell shell = new Shell();
@@ -32,11 +35,11 @@ final class HostReading {
   private final Supplier<NetworkState> state;
   private final Supplier<List<String>> heldPorts;
 
-  /** What is probed. Equal ones have equal results. */
+  /** The input of a firewall check. Equal inputs have equal results. */
   private record Subject(
       HostDevices devices, List<Firewall> firewalls, List<FirewallProbe> probes) {}
 
-  /** See {@link FaultFinder#watch}. */
+  /** See {@link FaultFinder#watch} for the suppliers. */
   HostReading(
       NodeId self,
       LocalContainers containers,
@@ -50,7 +53,7 @@ final class HostReading {
     this.heldPorts = heldPorts;
   }
 
-  /** Looks at the host. What it finds must still be there a moment later. */
+  /** Inspects the host. Rechecks after a delay if it finds problems, as they may be transient. */
   HostReport report(ReadHost question) throws IOException, InterruptedException {
     turn.lockInterruptibly();
     try {
@@ -97,7 +100,7 @@ final class HostReading {
 
   private Subject subject(ReadHost question) throws IOException, InterruptedException {
     NetworkState now = state.get();
-    // In a swarm without networks, managers tell a node nothing, not even of itself.
+    // In a swarm without networks, managers send a node no state, not even its own entry.
     Peer own =
         now.node(self.value()).orElse(new Peer(self.value(), "", question.address(), 0, false, ""));
     HostDevices devices = HostDevices.read();
@@ -106,7 +109,7 @@ final class HostReading {
         devices, firewalls, FirewallProbePlan.of(devices, now, own, question.unheard(), firewalls));
   }
 
-  /** A device has its own switch, which {@code ip_forward} sets only when it changes. */
+  /** Each device has its own forwarding sysctl, which {@code ip_forward} sets only on a change. */
   private static List<Blocked> notForwarding(Subject subject) {
     return subject.probes().stream()
         .filter(probe -> probe.way() == Way.MESH || probe.way() == Way.OUTBOUND)
@@ -135,7 +138,7 @@ final class HostReading {
     }
   }
 
-  /** The networks whose bridge has an IPv4 address on the host, by name. */
+  /** Returns the networks whose bridge has an IPv4 address on the host, as in release 0.2.0. */
   static List<OldNetwork> oldNetworks(
       HostDevices devices, Collection<OverlayNetwork> networks, List<NetworkedContainer> running) {
     return networks.stream()

@@ -17,28 +17,29 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The routing rules of this node, and their tables. The main table gets no route, so the host
- * reaches what it reached before, and a VPN's default route catches none of the swarm's packets.
+ * Maintains this node's policy routing rules and their tables. The main table gets no route, so the
+ * host reaches what it reached before, and a VPN's default route catches no swarm packets.
  *
- * <p>One table leads to the other nodes in the mesh and in the tunnel. A reply returns to the node
- * from which its connection came by a rule for that node's mark, and a table with one route.
+ * <p>One table routes to the other nodes' mesh and tunnel addresses. In addition, each node has a
+ * packet mark, a rule and a one-route table, which return replies to the node that forwarded the
+ * connection.
  *
- * <p>The kernel tries rules in turn, for every packet that it forwards. So the rules of nodes from
- * number 64 on stand in groups behind those of the system, and one rule jumps to each group.
+ * <p>The kernel tries the rules in order for every forwarded packet. So the rules for nodes from
+ * number 64 on are placed in groups after the system's rules, and one rule jumps to each group.
  */
 final class HostRouting {
   private static final String WHAT = "routing rules and routes";
 
-  /** The usual priority of the rules for replies. The others have the one before. */
+  /** The default priority of the rules for replies. Skep's other rules have one less. */
   private static final int REPLY_RULES = 100;
 
   private static final int GROUP_RULES = 40_000;
   private static final int GROUP = 64;
 
-  /** The table that leads to other nodes; plus the number of a node, that of replies to it. */
+  /** The table with the routes to other nodes. The reply table of node N is this plus N. */
   private static final int TABLES = 530_000;
 
-  /** The one table for replies of release 0.2.0, whose nftables table gives them their receiver. */
+  /** The single reply table of release 0.2.0, which chose the receiving node with nftables. */
   private static final int EARLIER_TABLE = 10_000;
 
   private static final String EARLIER_REPLIES = "netdev skep";
@@ -55,7 +56,7 @@ final class HostRouting {
     this.repairs = repairs;
   }
 
-  /** Adds what is missing; the devices must exist. */
+  /** Adds the missing rules and routes. The devices must exist. */
   void add(WantedNetworks networks) throws IOException {
     Links host = Links.read(kernel);
     List<RoutingRule> rules = RoutingRule.read(kernel);
@@ -77,14 +78,14 @@ final class HostRouting {
     surplus = repairs.add(kernel, WHAT, present, wanted);
   }
 
-  /** Reads the routes of a device; null if it is missing. */
+  /** Returns a device, or null if it is missing, and records Skep's existing routes through it. */
   private @Nullable Link own(Links host, String name) throws IOException {
     Link link = host.named(name).orElse(null);
     if (link != null) {
       Route.over(kernel, link.index()).stream()
           .filter(route -> isOurs(route.table()) || route.table() == EARLIER_TABLE)
           .forEach(present::add);
-      // Earlier releases gave it an address with a prefix, and so a route in the main table.
+      // Older releases gave the device an address with a prefix, and thus a main-table route.
       link.addresses().stream()
           .filter(address -> !address.isIpv6() && address.length() == MeshAddresses.BLOCK.length())
           .forEach(address -> wideAddresses.add(LinkChanges.deleteAddress(link.index(), address)));
@@ -93,8 +94,8 @@ final class HostRouting {
   }
 
   /**
-   * Returns the priority of the rules for replies, which must come before those of others. A rule
-   * that is added without a priority, as wg-quick does it, gets the one before the lowest.
+   * Returns the priority for the reply rules, which must precede the rules of other programs. A
+   * rule that is added without a priority, as by wg-quick, is placed before all existing ones.
    */
   private static int priority(List<RoutingRule> rules, boolean ipv6) {
     return rules.stream()
@@ -115,7 +116,8 @@ final class HostRouting {
       wanted.add(Route.of(TABLES, Address.of(neighbour), device, "").withMtu(mtu));
       wanted.add(
           RoutingRule.to(priority - 1, ipv6 ? MeshAddresses.BLOCK6 : MeshAddresses.BLOCK, TABLES));
-      // A packet from another node has the mark too, as has the search for the way back of a reply.
+      // Packets from other nodes, and reverse-path checks for replies, carry the mark too, but must
+      // use the main table.
       wanted.add(
           RoutingRule.marked(
                   ipv6, priority - 1, MeshAddresses.MARK, -MeshAddresses.NODES, Route.MAIN)
@@ -148,7 +150,7 @@ final class HostRouting {
         && rule.mask() == 0x10000;
   }
 
-  /** Removes what is not wanted, once the table of the mesh leads no packet there any more. */
+  /** Removes obsolete rules and routes. Call once the mesh's nftables rules no longer use them. */
   void removeSurplus() throws InterruptedException {
     repairs.remove(kernel, WHAT, surplus);
     wideAddresses.forEach(deletion -> repairs.attempt(WHAT, () -> kernel.remove(deletion)));

@@ -9,13 +9,13 @@ import io.skep.agent.netlink.Netlink;
 import io.skep.agent.netlink.NetlinkRequest;
 import java.io.IOException;
 
-/** Sets what the routing mesh and the name server need of the host's own devices and parameters. */
+/** Configures the host's own devices and sysctls for the routing mesh and the name server. */
 final class HostSettings {
   private static final Address NAME_SERVER = Address.of(OverlayNames.NAME_SERVER);
 
   private HostSettings() {}
 
-  /** Sets kernel parameters, and prepares the bridges that the engine has made. */
+  /** Sets the mesh's sysctls, and prepares the bridges that the engine has created. */
   static void forMesh(Netlink kernel, Repairs repairs, boolean ipv6) throws IOException {
     for (KernelSetting each : KernelSetting.MESH.stream().filter(KernelSetting::differs).toList()) {
       if (each.isOfBridge()) {
@@ -36,18 +36,18 @@ final class HostSettings {
     }
   }
 
-  /** Lets a task reach its own published port, for which a packet returns to where it came from. */
+  /** Lets a task reach its own published port, for which packets leave by the port they came in. */
   private static void ownPort(Netlink kernel, Link port) {
     try {
       if (!port.hairpin()) {
         kernel.change(LinkChanges.hairpin(port.index()));
       }
     } catch (IOException gone) {
-      // Its container has just ended.
+      // The container has just stopped.
     }
   }
 
-  /** Gives the host the address of the name server, or takes it away. */
+  /** Adds the name server's address to the loopback device, or removes it. */
   static void nameServer(Netlink kernel, Repairs repairs, boolean wanted) throws IOException {
     Link loopback = Links.read(kernel).named("lo").orElseThrow();
     if (wanted != loopback.addresses().contains(NAME_SERVER)) {

@@ -18,45 +18,45 @@ import org.xbill.DNS.Message;
 import org.xbill.DNS.Rcode;
 
 /**
- * Takes the questions of one container before the engine's resolver does, inside the container's
- * network namespace.
+ * A DNS server inside one container's network namespace, which intercepts the container's queries
+ * before the engine's resolver gets them.
  *
- * <p>The engine knows the host names of its own node's containers, and would answer with these
- * alone where tasks on other nodes or a service have the same name. With the option {@code ndots}
- * it passes on no name without a dot. So the swarm's names are answered here. The rest goes to the
- * engine, which knows its local networks and asks the {@link NameServer} for all else, but for the
- * {@link GatewayNames}. If the container has lost the network in which it did so, a second port
- * here takes those questions.
+ * <p>The engine knows only the containers on its own node, and would return just those for a name
+ * that a service or remote tasks share. With {@code ndots} set, it also forwards no name without a
+ * dot. So the swarm's names are answered here. Other queries, except those for {@link
+ * GatewayNames}, go to the engine, which resolves its local networks and forwards the rest to the
+ * node's {@link NameServer}. If the container was disconnected from the network through which the
+ * engine forwards, a second port here receives those queries.
  */
 final class InnerResolver implements Closeable {
   private static final String ENGINE = "127.0.0.11";
 
-  /** Questions from this address reach the engine. */
+  /** The source address of forwarded queries, which are not redirected and reach the engine. */
   private static final String PASSED_ON = "127.0.0.12";
 
-  /** Above the ports that the kernel gives to clients. */
+  /** Above the kernel's range of ephemeral ports. */
   private static final int PORT = 61_953;
 
-  /** The rule that brings a container's questions here. */
+  /** The nftables rule that redirects the container's queries here. */
   private static final String REDIRECT =
       "ip daddr %s ip saddr != %s meta l4proto { tcp, udp } th dport 53 dnat ip to %s:%d"
           .formatted(ENGINE, PASSED_ON, ENGINE, PORT);
 
-  /** The rule that lets clients try again, not fail, between a daemon and its stand-in. */
+  /** Hides ICMP errors while no process has the port, so that clients retry rather than fail. */
   static final String NO_REFUSAL =
       "ip saddr %s ip daddr != %s icmp type destination-unreachable drop"
           .formatted(ENGINE, PASSED_ON);
 
-  /** After this time, the engine has answered the questions of a container's first moment. */
+  /** By this time the engine has answered the queries sent before the redirect existed. */
   private static final Duration FIRST_MOMENT = Duration.ofSeconds(5);
 
-  /** The engine keeps three servers, of which the node's own is one. */
+  /** The engine uses only three upstream servers, and the node's name server is one of them. */
   private static final int KEPT_SERVERS = 2;
 
   /** The engine tries three servers for 4 s each. */
   private static final int ENGINE_MILLIS = 12_000;
 
-  /** How long the engine may take for a name of its own networks. */
+  /** The timeout for a name in one of the engine's local networks. */
   private static final int LOCAL_MILLIS = 1_000;
 
   private record Known(NameTable names, NetworkedContainer container, GatewayNames hidden) {}
@@ -68,9 +68,9 @@ final class InnerResolver implements Closeable {
   private volatile Known known;
 
   /**
-   * Begins to answer.
+   * Starts to serve.
    *
-   * @param passing limits the questions that wait for the engine
+   * @param passing limits the number of queries that wait for the engine
    * @throws IOException if the container has ended, or uses the port itself
    */
   InnerResolver(
@@ -94,9 +94,9 @@ final class InnerResolver implements Closeable {
   }
 
   /**
-   * Returns the rules that bring the container's questions here.
+   * Returns the nftables rules that redirect the container's queries here.
    *
-   * @param stray whether the engine asks an address at which nobody answers
+   * @param stray whether the engine forwards to an address at which no server is reachable
    */
   List<String> rules(NetworkedContainer container, boolean stray) throws IOException {
     if (!stray) {
@@ -160,7 +160,7 @@ final class InnerResolver implements Closeable {
     }
   }
 
-  /** Does what the engine would if the gateway network had no names. */
+  /** Resolves a name as the engine would if {@code docker_gwbridge} had no names. */
   private static byte[] pastGatewayNetwork(
       Message asked, byte[] query, Known now, boolean overTcp) {
     NetworkedContainer client = now.container();
@@ -176,13 +176,13 @@ final class InnerResolver implements Closeable {
       try {
         return ask(client.pid(), "", server, query, overTcp, Upstream.LIMIT_MILLIS);
       } catch (IOException e) {
-        // The next may answer.
+        // Tries the next server.
       }
     }
     return OutsideNames.answer(asked, query, client, now.names(), overTcp);
   }
 
-  /** Asks a server from inside the container; {@code own} is empty for any address. */
+  /** Queries a server from inside the container. An empty source address means any. */
   private static byte[] ask(
       long pid, String own, String server, byte[] query, boolean overTcp, int millis)
       throws IOException {
@@ -207,14 +207,14 @@ final class InnerResolver implements Closeable {
   }
 
   /**
-   * Brings the sockets here that began to ask before a container had its rules. Proxies keep theirs
-   * for good, and would get no answers while the engine hangs.
+   * Flushes the conntrack entries of UDP sockets that queried before the redirect existed. Proxies
+   * reuse such sockets forever, and would get no answers whenever the engine hangs.
    */
   static void takeOverEarlySockets(long pid) {
     StaleConnections.forgetAfter(FIRST_MOMENT, pid, InnerResolver::goesToEngine);
   }
 
-  /** One that still waits for its answer stays, since it would lose that. */
+  /** Skips a flow that has had no reply yet, because flushing it would lose the reply. */
   private static boolean goesToEngine(Connection connection) {
     return connection.protocol() == TrackedConnections.UDP
         && connection.answered()

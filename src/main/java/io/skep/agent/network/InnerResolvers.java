@@ -14,11 +14,11 @@ import java.util.concurrent.Semaphore;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Keeps an {@link InnerResolver} in each container of an overlay network. Not thread-safe. */
+/** Runs an {@link InnerResolver} in each container of an overlay network. Not thread-safe. */
 final class InnerResolvers implements Closeable {
   private static final Logger LOG = LoggerFactory.getLogger(InnerResolvers.class);
 
-  /** How many questions of all containers may wait for the engine. */
+  /** The limit on queries that wait for the engine's resolver, across all containers. */
   private static final int MOST_PASSED = 1_000;
 
   private static final Executor THREADS = task -> Thread.ofVirtual().name("names").start(task);
@@ -26,14 +26,14 @@ final class InnerResolvers implements Closeable {
   private final Semaphore passing = new Semaphore(MOST_PASSED, true);
   private final Map<Long, InnerResolver> byPid = new HashMap<>();
 
-  /** The containers whose rules are about to be written for the first time. */
+  /** The PIDs of the containers whose redirect rules are about to be written for the first time. */
   private final Set<Long> opened = new HashSet<>();
 
   /**
-   * Opens those that are missing. Returns their rules, by the first process of each container that
-   * has one; the others go on asking the engine first.
+   * Starts the missing resolvers, and returns their nftables rules by container PID. A container
+   * whose resolver fails to start gets no rules, and keeps querying the engine directly.
    *
-   * @param onHost the addresses of the host at which the name server answers
+   * @param onHost the host's addresses at which the node's name server listens
    */
   Map<Long, List<String>> open(
       NameTable names, List<NetworkedContainer> containers, Set<String> onHost) {
@@ -66,7 +66,7 @@ final class InnerResolvers implements Closeable {
     return byPid.isEmpty();
   }
 
-  /** Replaces what they know, and closes those of other containers. */
+  /** Replaces the resolvers' records, and closes the resolvers of containers that are gone. */
   void know(NameTable names, List<NetworkedContainer> containers) throws IOException {
     Map<Long, NetworkedContainer> clients = clients(names, containers);
     GatewayNames hidden = GatewayNames.of(containers);

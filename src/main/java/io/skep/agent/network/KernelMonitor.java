@@ -10,10 +10,7 @@ import java.util.regex.Pattern;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/**
- * Tells when somebody changes the kernel's network settings, so that they need not be read all the
- * time. It needs no processor time meanwhile.
- */
+/** Runs a callback when the kernel's network settings change, so that they need not be polled. */
 final class KernelMonitor implements NetlinkEvents.Listener, AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(KernelMonitor.class);
 
@@ -22,7 +19,7 @@ final class KernelMonitor implements NetlinkEvents.Listener, AutoCloseable {
   private final NetlinkEvents events;
   private final Runnable changed;
 
-  /** The indexes of this node's devices; used by the listening thread only. */
+  /** The indexes of Skep's devices; used by the listening thread only. */
   private final Set<Integer> devices = new HashSet<>();
 
   private volatile boolean sufficient;
@@ -33,27 +30,23 @@ final class KernelMonitor implements NetlinkEvents.Listener, AutoCloseable {
     this.sufficient = sufficient;
   }
 
-  /**
-   * Begins to listen.
-   *
-   * @param changed is called after each change, also after those that this process makes
-   */
+  /** Starts listening. The callback also runs for changes that this process makes. */
   static KernelMonitor start(Runnable changed) throws IOException, InterruptedException {
-    // Rules that the old iptables writes are not in nftables.
+    // Changes by iptables-legacy cause no notifications.
     boolean sufficient = new Shell().run("iptables --version").text().contains("nf_tables");
     KernelMonitor monitor = new KernelMonitor(NetlinkEvents.open(), changed, sufficient);
     Thread.ofPlatform().daemon().name("kernel-monitor").start(monitor::listen);
     return monitor;
   }
 
-  /** Whether no change can be missed at present. */
+  /** Whether every change is currently notified. */
   boolean isListening() {
     return sufficient;
   }
 
   private void listen() {
     try {
-      lost(); // There may have been changes before.
+      lost(); // Catches up on changes from before the subscription.
       events.listen(this);
     } catch (IOException e) {
       LOG.debug("cannot listen for changes of the kernel's settings", e);
@@ -98,7 +91,6 @@ final class KernelMonitor implements NetlinkEvents.Listener, AutoCloseable {
     changed.run();
   }
 
-  /** Stops to listen. */
   @Override
   public void close() {
     events.close();

@@ -10,17 +10,16 @@ import java.util.regex.Pattern;
 import java.util.zip.CRC32C;
 
 /**
- * The present rules of iptables and nftables, as far as Skep cares for them.
+ * A listing of the iptables and nftables rules that matter to Skep.
  *
- * @param sections the output of one command each, by {@link Section} or {@link #sum name of a sum}
+ * @param sections the output of each command, by {@link Section} or {@link TablePlace}
  */
 record KernelReading(Map<String, String> sections) {
-  /** Nothing was read. */
   static final KernelReading NONE = new KernelReading(Map.of());
 
   private static final String HEADER = "=== ";
 
-  /** What is read, and the command that does so. */
+  /** An iptables listing, and the command that prints it. */
   enum Section {
     FILTER("iptables -w -S"),
     FORWARD6("ip6tables -w -S DOCKER-USER");
@@ -32,13 +31,9 @@ record KernelReading(Map<String, String> sections) {
     }
   }
 
-  /**
-   * A place with a table of nftables.
-   *
-   * @param pid a process in the network namespace; 0 for the host's own
-   */
+  /** An nftables table in the network namespace of a process; pid 0 means the host. */
   record TablePlace(long pid, String table) {
-    /** The command as it runs there; does nothing if the process has just ended. */
+    /** Wraps a command to run in that namespace; it does nothing if the process has ended. */
     String in(String command) {
       String namespace = "/proc/" + pid + "/ns/net";
       return pid == 0
@@ -46,14 +41,14 @@ record KernelReading(Map<String, String> sections) {
           : "[ ! -e %s ] || nsenter --net=%s %s".formatted(namespace, namespace, command);
     }
 
-    /** The command that gives {@code nft} its input there. */
+    /** Returns the shell command that runs an {@code nft} script in that namespace. */
     String write(String commands) {
       return in("nft -f - <<'END'") + "\n" + commands + "END";
     }
 
     /**
-     * A command that prints a section with the table. The section is empty if the process has ended
-     * by then, as nobody has changed the table.
+     * Returns a command that prints the table as a section. The section is empty if the process has
+     * ended, so that this does not count as a change.
      */
     String print() {
       return "echo '%s%s'; %s 2>/dev/null || %s\n"
@@ -66,7 +61,7 @@ record KernelReading(Map<String, String> sections) {
     }
   }
 
-  /** Returns the script whose output {@link #parse} understands. */
+  /** Returns the script whose output {@link #parse} reads. */
   static String script(Collection<Section> wanted, Collection<TablePlace> places) {
     StringBuilder script = new StringBuilder();
     for (Section each : wanted) {
@@ -92,15 +87,12 @@ record KernelReading(Map<String, String> sections) {
     return sections.getOrDefault(section.name(), "");
   }
 
-  /** The lines of iptables that declare a chain, and its rules. */
+  /** Returns the iptables lines that declare a chain and its rules. */
   List<String> chain(Section section, String name) {
     return text(section).lines().filter(line -> (line + " ").startsWith(name + " ", 3)).toList();
   }
 
-  /**
-   * A checksum of the table at this place, equal as long as nobody changes it; empty if it was not
-   * read. Only the content counts, and not how it is laid out.
-   */
+  /** Returns a checksum of a table that ignores layout and order; empty if it was not read. */
   String sum(TablePlace place) {
     String table = sections.getOrDefault(place.toString(), "");
     if (table.isEmpty()) {

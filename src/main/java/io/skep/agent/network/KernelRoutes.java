@@ -24,26 +24,23 @@ import java.util.TreeMap;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 
-/**
- * Reads where this node's kernel sends connections: not what it should hold, but what is there at
- * this moment.
- */
+/** Reads where this node's kernel actually sends connections, for network diagnostics. */
 final class KernelRoutes {
-  /** An address of a rule, as in {@code dnat ip to 10.0.1.7:80} or {@code 1 : 10.0.1.8}. */
+  /** A DNAT target in a rule, as in {@code dnat ip to 10.0.1.7:80} or {@code 1 : 10.0.1.8}. */
   private static final Pattern TARGET =
       Pattern.compile("(?:\\d :|dnat ip to) ([0-9]+(?:\\.[0-9]+){3})");
 
-  /** The same for a port that is published on IPv6 addresses only. */
+  /** An IPv6 DNAT target, for a port that is published on IPv6 addresses only. */
   private static final Pattern TARGET6 =
       Pattern.compile("(?:\\d :|dnat ip6 to) \\[?([0-9a-f]+:[0-9a-f:]+)");
 
-  /** What leads a port or a range to its chain: an element or a rule. */
+  /** A map element or rule that dispatches a port or port range to its chain. */
   private static final Pattern LEAD =
       Pattern.compile("(tcp|udp|sctp) (?:\\.|dport) (\\d+)(?:-(\\d+))? (?:: )?goto (all_\\w+)");
 
   private final Shell shell = new Shell();
 
-  /** Reads the way from a container to others in a network. */
+  /** Reads how a container reaches other addresses and a virtual IP in an overlay network. */
   Routes read(ReadRoutes wanted, List<NetworkedContainer> containers)
       throws IOException, InterruptedException {
     Optional<Link> device;
@@ -126,9 +123,9 @@ final class KernelRoutes {
   }
 
   /**
-   * Prints a chain or map, if an element of another map leads there.
+   * Lists an nftables chain or map, provided that the given map has the key.
    *
-   * @param what its kind, {@code %s} for the table, and its name
+   * @param what the arguments of {@code nft list}, with {@code %s} for the table
    */
   private String listed(TablePlace place, String map, String key, String what)
       throws InterruptedException {

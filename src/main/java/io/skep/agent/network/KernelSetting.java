@@ -6,13 +6,9 @@ import io.skep.agent.netlink.ContainerSockets;
 import java.io.IOException;
 import java.util.List;
 
-/**
- * A kernel parameter.
- *
- * @param file that contains its value
- */
+/** A sysctl, given by its file in {@code /proc/sys}, and the value that it should have. */
 record KernelSetting(String file, String value) {
-  /** What the routing mesh needs. Its packets come and go with addresses of other hosts. */
+  /** The sysctls for the routing mesh, whose packets keep the addresses of other hosts. */
   static final List<KernelSetting> MESH =
       List.of(
           new KernelSetting(ipv4(MeshAddresses.DEVICE, "rp_filter"), "2"),
@@ -26,18 +22,18 @@ record KernelSetting(String file, String value) {
     return "/proc/sys/net/ipv4/conf/" + device + "/" + name;
   }
 
-  /** Whether the kernel has another value; false if it does not have the parameter. */
+  /** Whether the kernel has another value; false if the sysctl does not exist. */
   boolean differs() {
     String present = HostParameters.value(file);
     return !present.isEmpty() && !present.equals(value);
   }
 
-  /** Whether it belongs to a bridge of the engine. */
+  /** Whether it belongs to one of the mesh's bridges, which the engine creates. */
   boolean isOfBridge() {
     return MeshAddresses.BRIDGES.stream().anyMatch(bridge -> file.contains("/" + bridge + "/"));
   }
 
-  /** Sets it on the host. A bridge may outlast the swarm, so its old value is noted. */
+  /** Sets it on the host. Saves a bridge's old value, because the bridge may outlast the swarm. */
   void write() throws IOException {
     if (isOfBridge()) {
       HostParameters.remember(file);

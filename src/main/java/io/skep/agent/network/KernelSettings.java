@@ -15,45 +15,42 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads the kernel's network settings, and writes what differs from the wanted ones. Reading costs
- * more than most changes do, so it happens only to find what others have changed. Not thread-safe.
+ * Makes the kernel's devices, routes and firewall rules match the desired ones. Reading them costs
+ * more than most changes do, so they are read only to detect changes by others. Not thread-safe.
  */
 final class KernelSettings {
 
   private final Shell shell = new Shell();
   private final Shortcuts shortcuts = new Shortcuts();
 
-  /** The number of changes of the host's rules after the last ones of this node. */
+  /** The generation of the host's nftables rules after this class last wrote them. */
   private long hostChanges;
 
   private Map<TablePlace, AppliedTable> applied = new HashMap<>();
 
-  /** Where tables were written last, even if that has failed. */
+  /** The tables that were last written, even if that failed. */
   private Set<TablePlace> places = Set.of();
 
-  /** Whether the last commands failed, so that nobody knows what the kernel holds. */
+  /** Whether the last run failed, so that the kernel's state is unknown. */
   private boolean failed;
 
   /**
-   * A table as it was written.
+   * An nftables table as it was written.
    *
-   * @param changes the number of changes in its namespace since then, as {@link RuleChanges} counts
-   *     them
-   * @param sum its checksum; empty in a container, and if others changed rules while it was read
+   * @param changes the nftables generation of its namespace afterwards; see {@link RuleChanges}
+   * @param sum its checksum; empty in a container, or if others changed rules while it was read
    */
   private record AppliedTable(Ruleset ruleset, long changes, String sum) {
-    /** A table that has not been written. */
     static final AppliedTable NONE = new AppliedTable(Ruleset.NONE, 0, "");
   }
 
   /**
-   * Makes the kernel hold what is wanted, and returns the differences that there were.
+   * Applies the desired settings, and returns the differences that it found.
    *
-   * @param before what was wanted the last time; null at first, as an earlier run of the daemon may
-   *     have left anything
-   * @param port the UDP port of overlay networks
-   * @param read whether to look for changes of others; without it, what was written last counts
-   * @throws IllegalStateException with the words of the kernel or its tools if something failed
+   * @param before the previous desired settings; null at first, as an earlier daemon may have left
+   *     anything
+   * @param read whether to check for changes by others, rather than trust the last write
+   * @throws IllegalStateException with the errors of the kernel or its tools if a change failed
    */
   List<String> align(
       WantedNetworks wanted,
@@ -62,6 +59,7 @@ final class KernelSettings {
       int port,
       boolean read)
       throws InterruptedException, IOException {
+    // Not null if an incremental update is enough.
     WantedNetworks known =
         !read && !failed && before != null && wanted.hasFrameOf(before) ? before : null;
     Repairs repairs = new Repairs();
@@ -96,7 +94,7 @@ final class KernelSettings {
       if (known == null && wanted.mesh()) {
         commands.addAll(MeshPassages.all(is, wanted, port));
       } else if (!wanted.mesh() && (before == null || before.mesh())) {
-        // Forwarding ends before the table that confines it.
+        // Turns forwarding off before removing the table that restricts it.
         repairs.attempt("the host's parameters", () -> MeshIpv6.remove(kernel));
         commands.add(deletion(new TablePlace(0, Mesh.TABLE)));
         commands.add(new Correction("", MeshPassages.removal()));
@@ -136,8 +134,8 @@ final class KernelSettings {
   }
 
   /**
-   * Takes the checksums of the host's tables that were just written. Without one, the next rule of
-   * the engine has a table replaced, and a connection that begins at that moment is not translated.
+   * Records the checksums of newly written host tables. Without one, the engine's next rule change
+   * would force a rewrite of the table, and a connection that starts just then would miss its DNAT.
    */
   private void readSums() throws InterruptedException {
     List<TablePlace> unread =
@@ -162,7 +160,7 @@ final class KernelSettings {
             });
   }
 
-  /** Writes the changes of a few elements at once, and adds commands for all other changes. */
+  /** Applies small element changes directly over netlink, and adds commands for all the rest. */
   private Map<TablePlace, AppliedTable> tables(
       WantedNetworks wanted,
       KernelReading is,
@@ -195,7 +193,7 @@ final class KernelSettings {
               }
               tables.put(place, new AppliedTable(table, count, text.isEmpty() ? old.sum() : ""));
             });
-    // Containers that have left all networks may run on.
+    // A container that has left all networks may still run, so its table must be deleted.
     places.stream()
         .filter(place -> place.pid() > 0 && !tables.containsKey(place))
         .filter(place -> ProcessHandle.of(place.pid()).isPresent())
@@ -210,7 +208,7 @@ final class KernelSettings {
 
   private static String difference(TablePlace place, AppliedTable old, boolean same) {
     boolean isNew = old.equals(AppliedTable.NONE);
-    // Without a checksum, the change may as well be one of the engine in a table of its own.
+    // Without a checksum, the change may just be the engine's, in one of its own tables.
     boolean isUnclear = !isNew && !same && place.pid() == 0 && old.sum().isEmpty();
     return isUnclear ? "" : place + (same || isNew ? "" : " was changed");
   }
@@ -232,8 +230,8 @@ final class KernelSettings {
   }
 
   /**
-   * The host's tables of which a checksum is needed: others change rules there too, such as the
-   * engine. In a container nobody does, so a change there is enough to write the table again.
+   * Returns the host's tables whose checksums must be compared, as others such as the engine also
+   * change rules there. In a container nobody else does, so any change triggers a rewrite.
    */
   private List<TablePlace> toCompare(WantedNetworks wanted, Map<Long, Long> changes) {
     return wanted.tables().keySet().stream()

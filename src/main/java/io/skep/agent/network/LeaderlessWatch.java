@@ -13,19 +13,19 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * While a daemon has no session with a leader, it probes the other hosts and answers their probes.
- * With a session it does nothing. Thread-safe.
+ * Detects failed tasks and hosts while the daemon has no session with a leader, by probing the
+ * other hosts and answering their probes. Idle while there is a session. Thread-safe.
  */
 final class LeaderlessWatch {
   private static final Logger LOG = LoggerFactory.getLogger(LeaderlessWatch.class);
 
-  /** A session that is renewed within this time starts no probes. */
+  /** No probes start if the session is renewed within this time. */
   private static final Duration RENEWAL = Duration.ofMillis(500);
 
-  /** How long losses count in a new session, as a new leader has yet to find them. */
+  /** How long detected failures still apply in a new session, until the leader finds them too. */
   private static final Duration HANDOVER = Duration.ofSeconds(5);
 
-  /** In a larger swarm, connections from all nodes to all others would delay an election. */
+  /** In a larger swarm, TCP probes from every node to every other would delay an election. */
   private static final int MOST_CONNECTING = 32;
 
   private final String self;
@@ -39,11 +39,7 @@ final class LeaderlessWatch {
   private boolean session = true;
   private boolean closed;
 
-  /**
-   * Creates a watch that is not started yet.
-   *
-   * @param changed is called when the losses have changed
-   */
+  /** {@code onChange} is called whenever the detected failures have changed. */
   LeaderlessWatch(String self, Supplier<NetworkState> state, Runnable changed) {
     this.self = self;
     this.state = state;
@@ -68,7 +64,7 @@ final class LeaderlessWatch {
     return losses;
   }
 
-  /** Returns when no probes are answered any more. */
+  /** Stops the watch, and waits until it no longer answers probes. */
   void close() throws InterruptedException {
     synchronized (this) {
       closed = true;
@@ -95,7 +91,7 @@ final class LeaderlessWatch {
     return closed;
   }
 
-  /** Returns whether the session is open or not as wanted, or the watch closed, within a time. */
+  /** Waits until the session is in the given state or the watch is closed; false on timeout. */
   private synchronized boolean awaitSession(boolean open, Duration limit)
       throws InterruptedException {
     long end = System.nanoTime() + limit.toNanos();

@@ -21,17 +21,17 @@ import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * This node's containers in networks of the swarm, as its engine last listed them. Also tells the
- * managers what has become of plain containers.
+ * Caches this node's containers in swarm networks, as the engine last listed them. Also reports to
+ * the managers when plain containers (those that are not tasks) change or are removed.
  */
 final class LocalContainers {
   /**
-   * In how many rounds containers are listed after an event. Once is not enough: the engine tells
-   * that a container was connected a moment before it lists the container in the network.
+   * How many refreshes list the containers after an event. One is not enough, because the engine
+   * sends a connect event shortly before it lists the container in the network.
    */
   private static final int LOOKS = 2;
 
-  /** In how many rounds removed containers are looked for once, in case an event was missed. */
+  /** Every Nth refresh checks for removed containers, in case an event was missed. */
   private static final int LOOK_FOR_REMOVED = 10;
 
   private final NetworkEngine engine;
@@ -43,7 +43,7 @@ final class LocalContainers {
   private volatile List<NetworkedContainer> containers = List.of();
   private volatile @Nullable PlainContainers managers;
 
-  // Used by one round at a time.
+  // Used by one refresh at a time.
   private final ChangedContainers changes = new ChangedContainers();
   private Map<String, NetworkEngine.Listed> listed = Map.of();
   private int checks;
@@ -57,12 +57,12 @@ final class LocalContainers {
     managers = next;
   }
 
-  /** Containers may have changed, and are listed in the next rounds. */
+  /** Makes the next refreshes list the containers again. */
   synchronized void changed() {
     looks = LOOKS;
   }
 
-  /** Whether the next round lists them, or has one to report soon. */
+  /** Whether a listing or a delayed report is pending. */
   synchronized boolean haveChanged() {
     return looks > 0 || (!listed.isEmpty() && changes.holdsBack());
   }
@@ -73,19 +73,18 @@ final class LocalContainers {
     return look;
   }
 
-  /** The containers that were listed last. */
   List<NetworkedContainer> last() {
     return containers;
   }
 
-  /** Begins to {@link #refresh} on another thread; the next may begin when that is done. */
+  /** Runs {@link #refresh} on another thread. Only one may run at a time. */
   Future<Optional<EngineException>> refreshAside(NetworkState now) {
     FutureTask<Optional<EngineException>> listing = new FutureTask<>(() -> refresh(now));
     Thread.ofVirtual().name("network-containers").start(listing);
     return listing;
   }
 
-  /** Waits for a refresh, and returns whether it is done. */
+  /** Waits for a refresh, and returns whether it has finished in time. */
   static boolean isDone(Future<?> listing, Duration limit) throws InterruptedException {
     try {
       listing.get(limit.toNanos(), TimeUnit.NANOSECONDS);
@@ -95,7 +94,7 @@ final class LocalContainers {
     }
   }
 
-  /** Returns why the engine did not answer; gives up a refresh that is not done. */
+  /** Returns the engine's error from a refresh, if any. Cancels a refresh that has not finished. */
   static Optional<EngineException> result(Future<Optional<EngineException>> listing) {
     if (listing.cancel(true)) {
       return Optional.of(EngineException.unavailable("given up while containers are listed"));
@@ -107,10 +106,8 @@ final class LocalContainers {
   }
 
   /**
-   * Looks at the containers, if they may have changed. Without the engine, the last ones count: the
-   * kernel must still follow what happens on other nodes.
-   *
-   * @return why the engine did not answer; empty if it did
+   * Lists the containers if they may have changed, and returns the engine's error, if any. On an
+   * error the cached list stays in use, as the kernel must still follow changes on other nodes.
    */
   private Optional<EngineException> refresh(NetworkState now) {
     boolean look = look();

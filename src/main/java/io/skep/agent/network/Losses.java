@@ -6,10 +6,10 @@ import java.util.Set;
 import org.pcollections.PMap;
 
 /**
- * What a node has found out by itself since the last news of a leader.
+ * The failures that a node has detected on its own since the leader's last update.
  *
- * @param tasks those whose containers have ended
- * @param nodes those whose hosts are dead, or have lost their networks
+ * @param tasks the IDs of tasks whose containers have ended
+ * @param nodes the IDs of nodes whose hosts are dead or have lost their overlay networks
  */
 record Losses(Set<String> tasks, Set<String> nodes) {
   static final Losses NONE = new Losses(Set.of(), Set.of());
@@ -19,7 +19,7 @@ record Losses(Set<String> tasks, Set<String> nodes) {
     nodes = Set.copyOf(nodes);
   }
 
-  /** Returns the state that a leader would send: the tasks not ready, and the nodes silent. */
+  /** Returns the state as a leader would send it: these tasks not ready, and these nodes silent. */
   NetworkState applyTo(NetworkState state) {
     if (equals(NONE)) {
       return state;

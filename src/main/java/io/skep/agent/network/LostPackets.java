@@ -16,21 +16,21 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
- * What the leader's periodic probes have last found on the ways from this node.
+ * The packet loss that the leader's periodic probes last found on the paths from this node.
  *
- * @param found the losses and their remedies
- * @param silent the IDs of the nodes that have answered no probe
- * @param at when, by {@link System#nanoTime}
+ * @param found the node conditions that describe the loss and its remedy
+ * @param silent the IDs of the nodes that answered no probe
+ * @param at the time of the probes, by {@link System#nanoTime}
  */
 record LostPackets(List<NodeCondition> found, Set<String> silent, long at) {
   static final LostPackets NONE = new LostPackets(List.of(), Set.of(), 0);
 
-  /** The leader repeats the probes sooner, as long as the swarm needs them. */
+  /** Longer than the interval at which the leader repeats the probes. */
   private static final Duration VALID = Duration.ofMinutes(3);
 
   private static final int MOST_NAMED = 10;
 
-  /** Silence counts only the second time in a row, as a node may have stalled or just died. */
+  /** Adds new results. A node is blocked only if it fails twice, as it may just have stalled. */
   LostPackets next(
       OpenPaths probes, Map<String, Path> paths, Collection<OverlayNetwork> networks, long nanos) {
     Set<String> unanswered = new HashSet<>();

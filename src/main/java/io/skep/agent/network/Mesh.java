@@ -27,12 +27,11 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
- * Computes the routing mesh: any node takes connections to published ports, and passes them on to
- * the nodes that run the service's tasks. Tasks see the client's own address: their node remembers
- * in the connection's mark where it came from, and returns the replies to there.
+ * Computes the device and nftables table of the routing mesh, in which any node accepts connections
+ * to published ports and forwards them to the service's tasks. Tasks see the client's real address:
+ * their node stores the forwarding node in the connection's mark, and returns replies there.
  */
 final class Mesh {
-  /** The table of the routing mesh on the host. */
   static final String TABLE = "inet skep";
 
   private final Endpoints endpoints;
@@ -42,33 +41,28 @@ final class Mesh {
   private final boolean encrypted;
   private final MeshPorts ports;
 
-  /**
-   * A published port.
-   *
-   * @param scope the addresses on which nodes take connections to it
-   */
+  /** A published port; {@code scope} holds the host addresses on which it is open. */
   record PublishedPort(String protocol, long number, PublishScope scope) {
-    /** The port of name servers. */
     static final long NAMES = 53;
 
     private static final InetAddress RESOLVER = InetAddress.ofLiteral("127.0.0.53");
     private static final PublishScope LOCALHOST = new PublishScope(List.of("127.0.0.1/32"));
 
-    /** Returns the port of a spec, on all addresses; TCP is the default. */
+    /** Returns the port of a spec, open on all addresses. TCP is the default. */
     static PublishedPort of(PortConfig port) {
       String protocol = Objects.requireNonNullElse(port.protocol(), "tcp").toLowerCase(Locale.ROOT);
       return new PublishedPort(protocol, port.publishedPort(), PublishScope.ANY);
     }
 
     /**
-     * Whether it would take the questions to a host's own resolver, such as systemd-resolved. Of
-     * the loopback addresses it then has only {@link #atLocalhost one}, and only if that is free.
+     * Whether this is port 53 and would capture queries to the host's own resolver, such as
+     * systemd-resolved. Of the loopback addresses it then gets only 127.0.0.1, if that is free.
      */
     boolean isBesideResolver() {
       return number == NAMES && scope.contains(RESOLVER);
     }
 
-    /** Returns the same port on 127.0.0.1 alone. */
+    /** Returns the same port on 127.0.0.1 only. */
     PublishedPort atLocalhost() {
       return new PublishedPort(protocol, number, LOCALHOST);
     }
@@ -77,8 +71,8 @@ final class Mesh {
   /**
    * Prepares the computation.
    *
-   * @param local the containers on this node, by task or else by their own id
-   * @param mayTake whether no other program on this node uses a port
+   * @param local the containers on this node, by task ID or else container ID
+   * @param mayTake whether a port is not used by another program on this node
    */
   Mesh(
       Endpoints endpoints,
@@ -93,16 +87,13 @@ final class Mesh {
     this.ports = MeshPorts.of(endpoints.state());
   }
 
-  /** Returns the ports that services publish in the routing mesh. */
   static Set<PublishedPort> ports(NetworkState state) {
     return MeshPorts.of(state).all();
   }
 
   /**
-   * Returns the device that carries connections between nodes. It has an IPv6 address if the host
-   * must forward IPv6.
-   *
-   * @param local the address from which this host sends its packets; empty for any
+   * Returns the VXLAN device that carries connections between nodes. It has an IPv6 address if the
+   * host must forward IPv6. An empty source address means any.
    */
   VxlanDevice device(String local) {
     Map<String, String> remotes = new TreeMap<>();
@@ -117,7 +108,7 @@ final class Mesh {
     for (Peer peer : others()) {
       String mac = MeshAddresses.mac(peer.number());
       remotes.put(mac, Tunnel.underlay(peer, encrypted));
-      // Each neighbour has a routing rule, and any such rule slows all routing of the host.
+      // Only if ports are published: each neighbour costs a rule, which slows all routing.
       if (open) {
         neighbours.put(MeshAddresses.ipv4(peer.number()), mac);
       }
@@ -148,7 +139,6 @@ final class Mesh {
                         network != null && !network.pools().stream().allMatch(IpamPool::ofIpv4)));
   }
 
-  /** The size of the largest packet in the mesh, in bytes. */
   static int mtu(NetworkState state) {
     PacketSizes sizes = state.sizes();
     return state.networks().values().stream()
@@ -165,11 +155,7 @@ final class Mesh {
         .toList();
   }
 
-  /**
-   * Returns the host's table.
-   *
-   * @param port the UDP port of overlay networks
-   */
+  /** Returns the host's nftables table. */
   Ruleset table(NodeLayout layout, int port) {
     Ruleset.Builder table = new Ruleset.Builder();
     for (Peer peer : endpoints.state().nodes().values()) {
@@ -193,7 +179,7 @@ final class Mesh {
       if (layout.gateways().networks().contains(network)) {
         table.element("overlays", bridge);
       } else {
-        // Where the host has the gateway's address, containers may ask it for names there.
+        // Where the host has the gateway's address, containers may send DNS queries there.
         table.rule(
             "names",
             "iifname " + bridge + " ip daddr " + OverlayNames.gateway(network) + " accept");
@@ -221,15 +207,13 @@ final class Mesh {
     return new Ruleset(TABLE, built.declared(), built.hooks(), built.chains(), elements);
   }
 
-  /**
-   * Drops the packets of networks if they are not from a node, or not encrypted as they must be.
-   */
+  /** Drops VXLAN packets that are not from a node, or are unencrypted in an encrypted network. */
   private void strangers(Ruleset.Builder table, List<OverlayNetwork> overlays) {
     Map<Long, Boolean> encryption = new TreeMap<>(Map.of(MeshAddresses.VXLAN, encrypted));
     overlays.forEach(network -> encryption.put(network.vxlan(), network.isEncrypted()));
     List<String> rules =
         new ArrayList<>(List.of("ip saddr @nodes accept", "ip6 saddr @nodes6 accept"));
-    // The identifier is 12 bytes behind the start of the UDP header.
+    // The VXLAN network identifier is 12 bytes after the start of the UDP header.
     encryption.forEach(
         (vxlan, secret) -> rules.add(secret ? 0 : rules.size(), "@th,96,24 " + vxlan + " drop"));
     if (encryption.containsValue(true)) {
@@ -259,11 +243,7 @@ final class Mesh {
             });
   }
 
-  /**
-   * Finds the tasks of a service.
-   *
-   * @param running its containers on this node, ready or not
-   */
+  /** Returns where a service's connections go; {@code running} includes unready local tasks. */
   private Destinations destinations(
       String service, List<NetworkedContainer> running, boolean ipv6) {
     List<NetworkedContainer> ready = new ArrayList<>();

@@ -7,44 +7,41 @@ import java.util.List;
 import java.util.OptionalInt;
 
 /**
- * The addresses that nodes use among themselves in the routing mesh. They follow from a node's
- * number. They are link-local, as are those of a cloud provider's services, so the host gets no
- * route to their blocks; see {@link HostRouting}.
+ * The addresses that nodes use among themselves in the routing mesh, derived from the node number.
+ * The IPv4 ones are link-local, as are a cloud provider's services, so the host's main table gets
+ * no route to their blocks; see {@link HostRouting}.
  */
 final class MeshAddresses {
-  /** The device of the routing mesh on each node. */
+  /** The mesh's VXLAN device on each node. */
   static final String DEVICE = "vxm";
 
-  /** The bridges in which the mesh reaches the containers of this node. */
+  /** The bridges through which the mesh reaches this node's containers. */
   static final List<String> BRIDGES =
       List.of(OverlayNames.MESH_BRIDGE, OverlayNames.GATEWAY_BRIDGE);
 
-  /** Its VXLAN network identifier; those of overlay networks begin with 4096. */
+  /** The mesh's VXLAN network identifier; those of overlay networks start at 4096. */
   static final long VXLAN = 4000;
 
-  /** Plus the number of a node, the mark of the connections that have come from it. */
+  /** A connection that node N has forwarded gets this conntrack mark plus N. */
   static final int CONNECTION_MARK = 0x10000;
 
-  /** The same for their packets. It has none of the bits 0xff0000, which Tailscale claims. */
+  /** Its packets get this mark plus N. Avoids the bits 0xff0000, which Tailscale uses. */
   static final int MARK = 0x5300_0000;
 
-  /** The block of {@link #ipv4}. */
   static final Address BLOCK = Address.of("169.254.64.0/18");
 
-  /** The block of {@link #ipv6}. */
   static final Address BLOCK6 = Address.of("fd53:6b65:7000::/64");
 
-  /** The block of {@link #tunnel}. */
   static final Address TUNNEL_BLOCK = Address.of("169.254.128.0/17");
 
-  /** The numbers of nodes are lower than this. */
+  /** The exclusive upper bound of node numbers. */
   static final int NODES = 1 << 14;
 
   private static final String PREFIX6 = "fd53:6b65:7000::";
   private static final long FIRST = Ipv4Block.address("169.254.64.0").orElseThrow();
   private static final long FIRST_IN_TUNNEL = Ipv4Block.address("169.254.128.0").orElseThrow();
 
-  /** Where clouds have their metadata, name servers, time and credentials. */
+  /** The start of the range in which clouds serve metadata, DNS, time and credentials. */
   private static final long OF_CLOUDS = Ipv4Block.address("169.254.169.0").orElseThrow();
 
   private static final int CLOUD_ADDRESSES = 512;
@@ -55,14 +52,14 @@ final class MeshAddresses {
     return Ipv4Block.text(FIRST + node);
   }
 
-  /** Its address in the encrypted tunnel. */
+  /** Returns a node's address in the WireGuard tunnel, avoiding the range that clouds use. */
   static String tunnel(int node) {
     long inClouds = FIRST_IN_TUNNEL + node - OF_CLOUDS;
     boolean taken = inClouds >= 0 && inClouds < CLOUD_ADDRESSES;
     return Ipv4Block.text(FIRST_IN_TUNNEL + (taken ? NODES + inClouds : node));
   }
 
-  /** Returns the number of the node with this address in the mesh; empty for others. */
+  /** Returns the number of the node that has this mesh address; empty for other addresses. */
   static OptionalInt node(String address) {
     long node =
         address.matches(PREFIX6 + "[0-9a-f]{1,4}")

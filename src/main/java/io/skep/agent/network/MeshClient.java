@@ -18,14 +18,14 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * A client outside of this host, for probes through the routing mesh. It is a network namespace
- * behind a veth pair, so its packets are forwarded, marked and routed like those of any client.
+ * A simulated external client for probing the routing mesh. It is a network namespace behind a veth
+ * pair, so its packets are forwarded, marked and routed like those of any client.
  *
- * <p>Firewalls see the published port and the task's own port. Only behind them does a rule turn
- * the probes to the socket of the check, so that no service gets one.
+ * <p>Firewalls see the published port and the task's target port. Only after them does a rule
+ * rewrite the port to that of the check's own socket, so that no probe reaches a service.
  */
 final class MeshClient implements AutoCloseable {
-  /** From a block for documentation, and the same on every node. */
+  /** The client's address on every node, from a documentation range. */
   static final String ADDRESS = "198.51.100.253";
 
   private static final String TABLE = "inet skep_probe_mesh";
@@ -33,10 +33,10 @@ final class MeshClient implements AutoCloseable {
   private static final String NEAR_MAC = "02:53:6b:01:00:01";
   private static final String FAR_MAC = "02:53:6b:01:00:02";
 
-  /** Plus the number of a node, what the client calls to reach it. No host routes these. */
+  /** The client reaches node N at this address plus N. No host routes this range. */
   private static final long CALLED = Ipv4Block.address("198.18.0.0").orElseThrow();
 
-  /** Behind the rules for replies to other nodes, and before the default route of a VPN. */
+  /** Ranks after the rules for replies to other nodes, and before the default route of a VPN. */
   private static final RoutingRule WAY_BACK = RoutingRule.to(101, Address.of(ADDRESS), Route.MAIN);
 
   private static final String HOOKS =
@@ -62,9 +62,9 @@ final class MeshClient implements AutoCloseable {
   /**
    * Where the probes to a published port arrive on this node.
    *
-   * @param address that of a task in a bridge of the mesh
-   * @param target the port of its service
-   * @param socket the port of the check
+   * @param address the address of a task in a bridge of the mesh
+   * @param target the service's target port
+   * @param socket the port on which the check listens in the task's container
    */
   record Arrival(String protocol, int published, String address, int target, int socket) {}
 
@@ -76,12 +76,12 @@ final class MeshClient implements AutoCloseable {
     return new InetSocketAddress(InetAddress.ofLiteral(Ipv4Block.text(CALLED + node)), port);
   }
 
-  /** A thread in its namespace. */
+  /** The ID of a thread in the client's namespace, usable like a PID. */
   long pid() {
     return namespace.pid();
   }
 
-  /** Connects it to the host of the node with this number. */
+  /** Connects the client to this host, which has the given node number. */
   void connect(int self, List<Arrival> arrivals) throws IOException, InterruptedException {
     String errors = new Shell().run(new TablePlace(0, TABLE).write(table(self, arrivals))).errors();
     if (!errors.isEmpty()) {
@@ -125,7 +125,7 @@ final class MeshClient implements AutoCloseable {
     return table.build(TABLE, "", HOOKS).whole();
   }
 
-  /** Removes all that a client has on the host, also that of a daemon which was killed. */
+  /** Removes the client's device and rules from the host, also those of a killed daemon. */
   static void remove() throws IOException, InterruptedException {
     try (Netlink host = Netlink.open(0, Netlink.ROUTE)) {
       disconnect(host);

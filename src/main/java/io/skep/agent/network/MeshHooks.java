@@ -5,9 +5,11 @@ import io.skep.agent.engine.PacketSizes;
 import java.util.List;
 import java.util.stream.Collectors;
 
-/** The parts of the host's table that are the same in every swarm. */
+/**
+ * The fixed parts of the routing mesh's nftables table on the host: sets, maps and base chains.
+ * Words in capitals are placeholders, which {@link #chains} fills in.
+ */
 final class MeshHooks {
-  /** The sets and maps. */
   static final String DECLARED =
       """
       set nodes { type ipv4_addr; }
@@ -27,18 +29,18 @@ final class MeshHooks {
       map targets_sctp { type inet_service : inet_service; }
       """;
 
-  /** Marks the first packet of a container to an address of its own host. */
+  /** The mark for the first packet from a container to an address of its own host. */
   private static final int INSIDE = 0x0800_0000;
 
   /**
-   * Packets from other nodes have the client's address as their source. Filters of the reverse
-   * path, such as that of firewalld, look up the way back with the packet's mark. So such packets
-   * have the mark that leads back to their node. Replies get it only behind these filters, and lose
-   * it before the device, which routes its own packets by the mark too.
+   * Packets from other nodes have the client's address as their source. Reverse-path filters, such
+   * as firewalld's, look up the return route with the packet's mark, so these packets get the mark
+   * that routes back to their node. Replies get that mark only after these filters, and lose it
+   * before the VXLAN device, which also routes its outer packets by mark.
    *
-   * <p>Each hook costs every packet of the host about one percent, so those in prerouting are
-   * guards too. They also see the frames of overlay bridges, which the host must not track: a
-   * container may have an address of the host or of its neighbours.
+   * <p>Each hook costs every packet of the host about one percent, so the prerouting chains also do
+   * the filtering. They see the frames of overlay bridges too, which must not be tracked, because a
+   * container may have the same address as the host or its neighbours.
    */
   private static final String MARKS =
       """
@@ -57,7 +59,7 @@ final class MeshHooks {
       }
       """;
 
-  /** A swarm without published ports has nothing to mark. */
+  /** Without published ports, everything that arrives on the mesh device is dropped. */
   private static final String CLOSED = "chain arrived {\ndrop\n}\n";
 
   private static final String OPEN =
@@ -80,8 +82,8 @@ final class MeshHooks {
       """;
 
   /**
-   * The bridges have the same subnets on all nodes, so their containers are masqueraded. A probe
-   * that comes after its check must not reach a service.
+   * The NAT chains. The bridges have the same subnets on all nodes, so connections from their
+   * containers are masqueraded. A late probe of a network check must not reach a service.
    */
   private static final String TRANSLATION =
       """
@@ -118,8 +120,8 @@ final class MeshHooks {
       """;
 
   /**
-   * The bridges have an MTU of 1500 on any host, so connections through them are told what fits.
-   * The engine knows nothing of IPv6 in the bridges, and so does not isolate them.
+   * The forward chains. They clamp the TCP MSS, because the bridges have an MTU of 1500 on every
+   * host. They also isolate IPv6 in the bridges, which the engine does not know of.
    */
   private static final String GUARDS =
       """
@@ -143,7 +145,7 @@ final class MeshHooks {
       }
       """;
 
-  /** Lets clients try again, not fail, between a daemon and its stand-in. */
+  /** Hides ICMP errors while no process serves DNS, so that clients retry rather than fail. */
   private static final String NO_REFUSAL =
       """
       chain guard_output { type filter hook output priority -10;
@@ -151,7 +153,7 @@ final class MeshHooks {
       }
       """;
 
-  /** If somebody removes the routing rule, the default route must not get these packets. */
+  /** Keeps unencrypted packets off the default route if somebody removes the routing rule. */
   private static final String ONLY_ENCRYPTED =
       """
       chain guard_tunnel { type filter hook postrouting priority 90;
@@ -159,7 +161,7 @@ final class MeshHooks {
       }
       """;
 
-  /** No route of IPv6 can say less than 1280 bytes. The kernel only ever lowers this option. */
+  /** Sets the MSS directly, as an IPv6 route's MTU is at least 1280. The kernel only lowers it. */
   private static final String BELOW_IPV6 =
       """
       iifname "MESH" meta nfproto ipv6 tcp option maxseg size set SEGMENT
@@ -171,14 +173,12 @@ final class MeshHooks {
   private MeshHooks() {}
 
   /**
-   * Returns the chains. They lead to {@code strangers}, {@code names}, {@code transit} and {@code
-   * patience}, and to those of {@link MeshTranslation}.
+   * Returns the chains. They jump to the chains of {@link MeshTranslation}, and to four that the
+   * caller must add: {@code strangers} (filters VXLAN senders), {@code names} (exempts DNS), {@code
+   * transit} (limits IPv6 forwarding) and {@code patience} (sets conntrack timeouts).
    *
-   * @param port the UDP port of overlay networks
-   * @param open whether the mesh has ports
-   * @param names whether the host has the name server
-   * @param inTunnel the address from which encrypted networks send; empty if there are none
-   * @param mtu that of the mesh
+   * @param names whether the name server listens on the host
+   * @param inTunnel the source address of encrypted networks; empty if there are none
    */
   static String chains(int port, boolean open, boolean names, String inTunnel, int mtu) {
     String optional = (names ? NO_REFUSAL : "") + (inTunnel.isEmpty() ? "" : ONLY_ENCRYPTED);
@@ -203,7 +203,7 @@ final class MeshHooks {
     return "0x" + Integer.toHexString(bits);
   }
 
-  /** Names devices as the elements of a set. */
+  /** Formats device names as the elements of an nftables set. */
   static String quoted(List<String> devices) {
     return devices.stream().collect(Collectors.joining("\", \"", "\"", "\""));
   }

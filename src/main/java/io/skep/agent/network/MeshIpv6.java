@@ -15,8 +15,8 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Lets the host carry the IPv6 packets of the mesh and of containers, without making it a router
- * for others. The engine creates the bridges without IPv6.
+ * Lets the host forward the IPv6 packets of the routing mesh and of containers, without making it a
+ * router for others. The engine creates the mesh's bridges without IPv6.
  */
 final class MeshIpv6 {
   private static final Map<String, String> SUBNETS =
@@ -25,8 +25,8 @@ final class MeshIpv6 {
           OverlayNames.GATEWAY_BRIDGE, OverlayNames.GATEWAY_SUBNET6);
 
   /**
-   * The host looks for a container's hardware address only from a link-local address, and the
-   * kernel's own is not usable for a second after the first container has joined the bridge.
+   * Neighbour discovery needs a link-local source address, and the kernel's own is unusable for a
+   * second after the first container has joined the bridge.
    */
   private static final String LINK_LOCAL = HostIpv6.LINK_LOCAL + "/64";
 
@@ -42,7 +42,7 @@ final class MeshIpv6 {
     return List.of(Address.of(first + "/64"), Address.of(LINK_LOCAL));
   }
 
-  /** Gives the host its addresses in a bridge. */
+  /** Enables IPv6 on a bridge, and gives the host its addresses there. */
   static void bridge(Netlink kernel, Link bridge) throws IOException {
     KernelSetting on = new KernelSetting(HostIpv6.parameter(bridge.name(), "disable_ipv6"), "0");
     if (on.differs()) {
@@ -57,8 +57,8 @@ final class MeshIpv6 {
   }
 
   /**
-   * Returns the rules that keep a host which was no router from forwarding between its uplinks.
-   * Bridges that came later belong to containers or virtual machines, and are left alone.
+   * Returns the rules that keep a host that was not a router from forwarding between its uplinks.
+   * Bridges that were added later belong to containers or virtual machines, and are exempt.
    *
    * @param needed whether this node turns forwarding on
    */
@@ -75,7 +75,7 @@ final class MeshIpv6 {
       rules.add(other + "meta " + way + "kind \"bridge\" return");
     }
     for (String uplink : uplinks) {
-      // With br_netfilter, frames that only cross a bridge come by here too.
+      // With br_netfilter, frames that only cross a bridge also pass this chain.
       rules.add(
           "iifname \"%s\" oifname \"%s\" meta iifkind \"bridge\" return".formatted(uplink, uplink));
     }
@@ -84,8 +84,8 @@ final class MeshIpv6 {
   }
 
   /**
-   * Takes the addresses away and restores the host's parameters. Forwarding stays on, with the
-   * routers' routes kept, if a network of the engine has IPv6 by now.
+   * Removes the addresses and restores the host's sysctls. Leaves forwarding and accept_ra as they
+   * are if one of the engine's own networks has IPv6 by now.
    */
   static void remove(Netlink kernel) throws IOException {
     boolean kept = false;

@@ -6,12 +6,12 @@ import java.util.Collection;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** The rules of iptables that let the swarm's packets pass the host's and the engine's firewall. */
+/** Computes the iptables commands that let swarm traffic pass the host's and engine's firewall. */
 final class MeshPassages {
   private static final String ADD = "-A DOCKER-USER ";
   private static final String TRANSLATED = " -m conntrack --ctstate DNAT -j ACCEPT";
 
-  /** The comment tells these rules from those of a user who has a bridge of such a name. */
+  /** The comment distinguishes these rules from a user's rules for a bridge of such a name. */
   private static final String OF_OVERLAY = " -m comment --comment skep-overlay -j ACCEPT";
 
   private static final String OF_TUNNEL = "--comment skep-tunnel";
@@ -22,7 +22,7 @@ final class MeshPassages {
 
   private MeshPassages() {}
 
-  /** Returns what lets the packets of the mesh, of overlay networks and of the tunnel pass. */
+  /** Returns the commands for the mesh, overlay networks, DNS and the WireGuard tunnel. */
   static List<Correction> all(KernelReading is, WantedNetworks wanted, int port) {
     List<String> overlays =
         wanted.devices().stream().map(VxlanDevice::master).filter(name -> !name.isEmpty()).toList();
@@ -39,9 +39,9 @@ final class MeshPassages {
   }
 
   /**
-   * Returns what puts the rules into the engine's chain for users, behind those of the user.
+   * Returns the commands that put Skep's rules into DOCKER-USER, after the user's own rules.
    *
-   * @param chain its present lines; none if the engine leaves the firewall alone
+   * @param chain the chain's current lines; none if the engine does not manage the firewall
    * @param overlays the bridges of this node's overlay networks
    */
   static List<Correction> corrections(boolean ipv6, List<String> chain, List<String> overlays) {
@@ -74,8 +74,8 @@ final class MeshPassages {
   }
 
   /**
-   * Returns what puts the engine's chain for users before its isolation of bridges again. Engines
-   * before 28 leave it behind that when firewalld reloads.
+   * Returns the command that moves DOCKER-USER back before the engine's isolation chain. Engines
+   * before 28 get this order wrong when firewalld reloads.
    */
   static List<Correction> usersFirst(List<String> forward) {
     int isolation = forward.indexOf("-A FORWARD -j DOCKER-ISOLATION-STAGE-1");
@@ -104,7 +104,7 @@ final class MeshPassages {
         .flatMap(device -> Stream.of("-i " + device, "-o " + device))
         .forEach(way -> rules.add(way + TRANSLATED));
     for (String bridge : ipv6 ? MeshAddresses.BRIDGES : List.<String>of()) {
-      // The engine has no rules for the way out, as it does not know of these addresses.
+      // The engine has no outbound rules for these addresses, as it does not know of them.
       String subnet = MeshIpv6.subnet(bridge);
       rules.add("-s %s -i %s ! -o %s -j ACCEPT".formatted(subnet, bridge, bridge));
       rules.add(
@@ -115,11 +115,8 @@ final class MeshPassages {
   }
 
   /**
-   * Returns what lets packets in that come out of the encrypted tunnel. They pass the firewall a
-   * second time, from addresses that its owner does not know.
-   *
-   * @param input the present lines of the chain INPUT
-   * @param port the UDP port of overlay networks
+   * Returns the commands that accept VXLAN packets from the tunnel. After decryption they pass
+   * INPUT a second time, with source addresses that the operator's rules do not know.
    */
   static List<Correction> tunnel(List<String> input, boolean wanted, int port) {
     String rule =
@@ -129,8 +126,8 @@ final class MeshPassages {
   }
 
   /**
-   * Returns what lets the host send to other nodes if it guards all link-local addresses, as the
-   * images of Oracle Cloud do for that provider's services.
+   * Returns the commands that let the host send to other nodes even if it filters all link-local
+   * destinations, as the images of Oracle Cloud do.
    */
   static List<Correction> linkLocal(List<String> output, int port) {
     String end = " -m comment " + OF_LINK_LOCAL + " -j ACCEPT";
@@ -144,7 +141,7 @@ final class MeshPassages {
             : List.of());
   }
 
-  /** Returns what lets containers ask the name server at these addresses of the host. */
+  /** Returns the commands that accept DNS queries to these addresses of the host. */
   private static List<Correction> names(List<String> input, Collection<String> addresses) {
     List<String> rules = new ArrayList<>();
     for (String address : addresses) {
@@ -157,7 +154,7 @@ final class MeshPassages {
     return commented(input, OF_NAMES, rules);
   }
 
-  /** Returns what leaves a chain with exactly these rules of a comment, at its beginning. */
+  /** Returns the commands that make these the only rules with the comment. New ones go first. */
   private static List<Correction> commented(
       List<String> chain, String comment, List<String> rules) {
     List<Correction> all = new ArrayList<>();
@@ -174,7 +171,7 @@ final class MeshPassages {
     return all;
   }
 
-  /** Returns a script that removes all of the rules. */
+  /** Returns a script that removes all of Skep's rules. */
   static String removal() {
     StringBuilder script =
         new StringBuilder(
@@ -188,7 +185,7 @@ final class MeshPassages {
     return script.toString();
   }
 
-  /** Removes the rules that match one of the patterns, which are given one a line. */
+  /** Returns a script that removes the rules that match any pattern; one pattern per line. */
   private static String removal(String tool, String chain, String patterns) {
     return """
         TOOL -w -S CHAIN 2>/dev/null | sed 's/^-A CHAIN //' | grep -x -e 'PATTERNS' |

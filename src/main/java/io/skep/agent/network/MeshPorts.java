@@ -19,12 +19,12 @@ import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicReference;
 
 /**
- * The ports of the routing mesh, in groups that the same rules serve. A range may have thousands of
- * ports and seldom changes, so the result is kept for as long as its services stay the same.
+ * The published ports of the routing mesh, in groups that share nftables rules. A range may have
+ * thousands of ports and seldom changes, so the result is cached while its services are the same.
  *
- * @param services those with ports, by id
- * @param groups by the id of their service
- * @param targets the elements of the maps from published ports to target ports, by protocol
+ * @param services the services with ports, by ID
+ * @param groups by service ID
+ * @param targets the nftables map elements from published to target port, by protocol
  */
 record MeshPorts(
     Map<String, ServiceEndpoint> services,
@@ -37,18 +37,19 @@ record MeshPorts(
       new AtomicReference<>(new MeshPorts(Map.of(), new TreeMap<>(), Set.of(), Map.of()));
 
   /**
-   * Ports of one service that have the same protocol and addresses. Either all of them have their
-   * own number as the target, or none has.
+   * Ports of one service with the same protocol and addresses. Either all or none of them equal
+   * their target port.
    *
    * @param ports in ascending order
-   * @param targets the target of each
+   * @param targets the target of each port
+   * @param oneTarget whether all targets are the same
    */
   record PortGroup(List<PublishedPort> ports, List<Long> targets, boolean oneTarget) {
     PublishedPort first() {
       return ports.getFirst();
     }
 
-    /** Whether the kernel must look up the target of a port in a map. */
+    /** Whether the kernel must look up each port's target in a map. */
     boolean isMapped() {
       return !oneTarget && targets.getFirst() != first().number();
     }
@@ -56,7 +57,6 @@ record MeshPorts(
 
   private record GroupKey(String protocol, PublishScope scope, boolean kept, boolean names) {}
 
-  /** Returns the ports of these services. */
   static MeshPorts of(NetworkState state) {
     Map<String, ServiceEndpoint> services = new HashMap<>();
     for (ServiceEndpoint service : state.services().values()) {

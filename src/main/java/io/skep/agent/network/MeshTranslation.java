@@ -11,33 +11,32 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
- * Writes the rules that pass connections to published ports on to tasks. A group of ports has two
- * chains, however many ports it has: {@code all_} for clients, and {@code own_} for connections
- * that another node has passed on.
+ * Writes the DNAT rules that forward connections on published ports to tasks. Each group of ports
+ * has two chains: {@code all_*} balances client connections over all tasks, and {@code own_*} sends
+ * connections that another node has forwarded to local tasks.
  *
- * <p>Single ports lead there through a map, and ranges through one rule each. A map of intervals
- * would serve both, but older kernels refuse some changes of one within a transaction.
+ * <p>Single ports are dispatched to these chains by a map, and ranges by one rule each. An interval
+ * map would serve both, but older kernels reject some changes to one within a transaction.
  */
 final class MeshTranslation {
-  /** The map from single ports to the chains for clients. */
+  /** The map from single ports to their {@code all_*} chains. */
   static final String PUBLISHED = "published";
 
-  /** The chain that does the same for ranges. It is named to be written after those it leads to. */
+  /** The chain that dispatches ranges. Its name sorts after the chains that it jumps to. */
   static final String PUBLISHED_RANGES = "ranges_published";
 
-  /** The protocols that a port may have. */
   static final List<String> PROTOCOLS = List.of("tcp", "udp", "sctp");
 
-  /** Fewer neighbouring ports than this are no range, so that few rules are tried in turn. */
+  /** Shorter runs of consecutive ports go into the map, so that few rules are tried in turn. */
   private static final int RANGE = 16;
 
   /**
-   * Where the connections of a service go, over one version of IP.
+   * Where the connections of a service go, for one IP version.
    *
    * @param own the addresses of the ready tasks on this node
-   * @param others the address of its node for each other ready task
-   * @param spare those of the tasks on this node that take what other nodes send if none is ready,
-   *     as they learn a moment earlier or later than this one which tasks are
+   * @param others for each ready task elsewhere, the mesh address of its node
+   * @param spare all of the service's tasks on this node. They take forwarded connections if none
+   *     is ready, because nodes learn of readiness at slightly different times.
    */
   record Destinations(boolean ipv6, List<String> own, List<String> others, List<String> spare) {
     private String ip() {
@@ -50,11 +49,6 @@ final class MeshTranslation {
   private final Ruleset.Builder table;
   private final Predicate<PublishedPort> mayTake;
 
-  /**
-   * Prepares to write into a table.
-   *
-   * @param mayTake whether no other program on this node uses a port
-   */
   MeshTranslation(Ruleset.Builder table, Predicate<PublishedPort> mayTake) {
     this.table = table;
     this.mayTake = mayTake;
@@ -64,11 +58,7 @@ final class MeshTranslation {
     }
   }
 
-  /**
-   * Adds the rules of a group.
-   *
-   * @param masquerade whether tasks see the address of a node in place of the client's
-   */
+  /** Adds a group's rules. With {@code masquerade}, tasks see a node's address as the client. */
   void publish(PortGroup group, List<Destinations> versions, boolean masquerade) {
     String protocol = group.first().protocol();
     String name = protocol + "_" + group.first().number();
@@ -117,13 +107,13 @@ final class MeshTranslation {
       String share = "numgen random mod " + all + " < " + to.own().size() + " ";
       rules.add(match + share + dnat(to, to.own(), target(group)));
     }
-    rules.addAll(toOneOf(match, to, to.others(), "")); // The other node takes the published port.
+    rules.addAll(toOneOf(match, to, to.others(), "")); // Keeps the published port.
     return rules;
   }
 
   /**
-   * Returns rules that translate every matching connection. The last one has no map of addresses: a
-   * packet that is in a chain while the kernel replaces it finds the chain's maps empty.
+   * Returns rules that DNAT every matching connection. The last is a fallback without an address
+   * map, because a packet that is in a chain while the kernel replaces it finds its maps empty.
    */
   private static List<String> toOneOf(
       String match, Destinations to, List<String> addresses, String port) {
@@ -142,7 +132,7 @@ final class MeshTranslation {
         + " ";
   }
 
-  /** The port of a task, as it follows the address; empty if it is the published one. */
+  /** Returns the port part of a DNAT target; empty if the published port is kept. */
   private static String target(PortGroup group) {
     String protocol = group.first().protocol();
     if (group.isMapped()) {
@@ -151,7 +141,7 @@ final class MeshTranslation {
     return group.oneTarget() ? " : " + group.targets().getFirst() : "";
   }
 
-  /** Translates to one of these addresses, chosen at random for each connection. */
+  /** Returns a DNAT statement that picks one of the addresses at random for each connection. */
   private static String dnat(Destinations to, List<String> addresses, String port) {
     String start = "dnat " + to.ip() + " to ";
     if (addresses.size() == 1) {
@@ -198,7 +188,7 @@ final class MeshTranslation {
     return run.first() + "-" + run.last();
   }
 
-  /** Joins those neighbouring ports of a group that pass a test. */
+  /** Returns the runs of consecutive ports among those that pass the filter. */
   private static List<PortRun> runs(PortGroup group, Predicate<PublishedPort> test) {
     List<PortRun> runs = new ArrayList<>();
     long first = -1;

@@ -26,27 +26,23 @@ import org.xbill.DNS.ReverseMap;
 import org.xbill.DNS.Section;
 import org.xbill.DNS.Type;
 
-/** Writes the DNS messages that answer questions about the swarm's names. */
+/** Builds the DNS responses for the names of the swarm's services and tasks. */
 final class NameAnswers {
-  /** How long containers may keep an answer, in seconds. */
   private static final long TTL = 1;
 
   /**
-   * How long clients may open connections to an address that is no longer answered: the last answer
-   * counts for its time to live, and those that ask again only every second or two, as HAProxy and
-   * nginx do when told to, use it until then.
+   * How long clients may keep using an address after it is removed from DNS: the TTL, plus the
+   * second or two after which HAProxy and nginx resolve again when configured to.
    */
   static final Duration REMEMBERED = Duration.ofSeconds(TTL + 2);
 
-  /** The size of an answer over UDP that every client accepts, in bytes. */
   private static final int PLAIN_UDP = 512;
 
-  /** The size of a record before its data, with a pointer to the question's name, in bytes. */
+  /** The size of a record without its data, if its name is a pointer to the question's. */
   private static final int RECORD_HEAD = 12;
 
   private NameAnswers() {}
 
-  /** Parses a query; empty if the bytes are none. */
   static Optional<Message> query(byte[] wire) {
     try {
       return Optional.of(new Message(wire));
@@ -56,11 +52,11 @@ final class NameAnswers {
   }
 
   /**
-   * Answers a client in these networks; empty if the question is for other name servers. As in
-   * Docker, those also get the questions for TXT, SRV and the like about the swarm's names: a host
-   * name or alias is often a public name too.
+   * Answers a client in these networks; empty if the query must be forwarded. As in Docker, TXT,
+   * SRV and similar queries are always forwarded, as a host name or alias is often a public name
+   * too.
    *
-   * @param links the client's own aliases in lower case, and the names that they stand for
+   * @param links the targets of the client's {@code --link} options, by alias in lower case
    */
   static Optional<byte[]> of(
       Message asked,
@@ -77,7 +73,7 @@ final class NameAnswers {
     Optional<List<Record>> records =
         switch (question.getType()) {
           case Type.PTR -> pointer(question.getName(), names, networks);
-          // An answer without MX records lets mail go to the name's own address.
+          // An MX query gets an empty answer, so that mail goes to the name's own address.
           case Type.A, Type.AAAA, Type.ANY, Type.MX ->
               addresses(question, names.find(networks, name));
           default -> Optional.empty();
@@ -85,7 +81,7 @@ final class NameAnswers {
     return records.map(all -> answer(asked, all, overTcp));
   }
 
-  /** An answer with nothing but a response code. */
+  /** Returns a response that has only a response code. */
   static byte[] error(Message asked, int code) {
     return reply(asked, code).toWire();
   }
@@ -96,7 +92,7 @@ final class NameAnswers {
     OPTRecord edns = asked.getOPT();
     int overUdp = edns == null ? PLAIN_UDP : Math.max(PLAIN_UDP, edns.getPayloadSize());
     int room = (overTcp ? Message.MAXLENGTH : overUdp) - answer.toWire().length;
-    // The library would drop all records if one is too many, and some clients never try TCP.
+    // Truncates here: dnsjava would drop all records, and some clients never retry over TCP.
     for (Record each : records) {
       room -= RECORD_HEAD + each.rdataToWireCanonical().length;
       if (room < 0) {
@@ -127,7 +123,7 @@ final class NameAnswers {
     if (found.isEmpty()) {
       return Optional.empty();
     }
-    // The client's connections lead through one network, so one answers.
+    // Uses only the first network with records, as a client connects through one network.
     List<Record> records =
         found.stream()
             .map(each -> records(question, each))
@@ -163,7 +159,7 @@ final class NameAnswers {
       Name target = Name.fromString(found.get(), Name.root);
       return Optional.of(List.of(new PTRRecord(name, DClass.IN, TTL, target)));
     } catch (IOException e) {
-      return Optional.empty(); // It is no address, or DNS cannot carry its name.
+      return Optional.empty(); // Not an address, or not a valid DNS name.
     }
   }
 }

@@ -21,14 +21,15 @@ import java.util.Set;
 import java.util.function.Function;
 
 /**
- * All that is needed to answer names on this node, in a form that can be stored.
+ * Everything needed to serve DNS on this node. The daemon stores it as JSON for the {@link
+ * StandIn}, the process that answers while the daemon is down.
  *
- * @param swarm the part of the swarm's state that concerns networks on this node
- * @param addresses those of the host at which the name server answers
+ * @param swarm the part of the swarm's state that concerns this node's networks
+ * @param addresses the host's addresses at which the name server listens
  */
 record NameRecords(
     NetworkUpdate swarm, List<NetworkedContainer> containers, Set<String> addresses) {
-  /** Across an upgrade or a way back, writer and reader are of different releases. */
+  /** Newer fields are optional: after an upgrade or downgrade, another release reads the file. */
   private static final ObjectMapper JSON =
       JsonMapper.builder().addMixIn(NetworkedContainer.class, OptionalLinks.class).build();
 
@@ -50,7 +51,6 @@ record NameRecords(
     List<String> localNetworks();
   }
 
-  /** Copies the collections. */
   NameRecords {
     containers = List.copyOf(containers);
     addresses = Set.copyOf(addresses);
@@ -88,15 +88,14 @@ record NameRecords(
         service.id(), service.name(), service.virtualIps(), service.aliases(), List.of(), false);
   }
 
-  /** Returns them as the name server uses them. */
+  /** Returns the records in the form that the name server uses. */
   Knowledge knowledge() {
     NetworkState state = NetworkState.NONE.with(swarm);
     return Knowledge.of(new Endpoints(state), swarm.networks(), containers);
   }
 
-  /** Replaces the file in one step. */
   void write(Path file) throws IOException {
-    // Release 0.2.0 knows no resolver, and its containers have those of the host.
+    // Omits a resolver on the host: that is implied, and release 0.2.0 cannot read the field.
     NameRecords stored = with(each -> addresses.contains(each.resolver()) ? "" : each.resolver());
     StandInState.replace(file, JSON.writeValueAsString(stored));
   }

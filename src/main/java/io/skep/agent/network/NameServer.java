@@ -21,15 +21,11 @@ import org.xbill.DNS.Rcode;
 import org.xbill.DNS.Record;
 
 /**
- * Answers the names of services and tasks to containers on this node; each learns those of its own
- * networks only. The others are {@link OutsideNames}.
+ * The node's DNS server. Resolves service and task names for local containers, each only in its own
+ * networks, and hands other queries to {@link OutsideNames}.
  */
 final class NameServer implements Closeable {
-  /**
-   * What the server knows.
-   *
-   * @param clients the containers whose networks are prepared, by each of their addresses
-   */
+  /** The records, and the containers whose networks are set up, by each of their addresses. */
   record Knowledge(NameTable names, Map<String, NetworkedContainer> clients) {
     static Knowledge of(
         Endpoints endpoints, List<OverlayNetwork> networks, List<NetworkedContainer> containers) {
@@ -41,7 +37,7 @@ final class NameServer implements Closeable {
       return new Knowledge(new NameTable(endpoints, ids), Map.copyOf(clients));
     }
 
-    /** The managers' word counts for a container that the engine has not been asked about. */
+    /** Falls back to the managers' state for a container that the engine has not listed yet. */
     Optional<NetworkedContainer> client(String address) {
       return Optional.ofNullable(clients.get(address)).or(() -> names.holder(address));
     }
@@ -54,19 +50,15 @@ final class NameServer implements Closeable {
   private @Nullable NameServerPorts gateways;
   private long namespace;
 
-  /**
-   * Creates a server that does not listen yet.
-   *
-   * @param patience how long a new container's query waits for news of that container
-   */
+  /** The timeout is how long a query from an unknown address waits for an update that knows it. */
   NameServer(Duration patience) {
     this.patience = patience;
   }
 
   /**
-   * Answers at these addresses of the host, and no longer at others.
+   * Listens at exactly these addresses of the host.
    *
-   * @throws IOException if another program has the port, or the host lacks the address
+   * @throws IOException if another program has the port, or the host does not have an address
    */
   void listen(Set<String> addresses) throws IOException {
     for (var all = ports.entrySet().iterator(); all.hasNext(); ) {
@@ -83,11 +75,7 @@ final class NameServer implements Closeable {
     }
   }
 
-  /**
-   * Answers at all gateways.
-   *
-   * @param pid the process of the {@link GatewayNamespace}; 0 for none
-   */
+  /** Listens at all overlay gateways, given the PID of the {@link GatewayNamespace}; 0 for none. */
   void listenIn(long pid) throws IOException {
     if (pid == namespace) {
       return;
@@ -105,13 +93,12 @@ final class NameServer implements Closeable {
     }
   }
 
-  /** Replaces what the server knows. */
   synchronized void know(Knowledge next) {
     knowledge = next;
     notifyAll();
   }
 
-  /** Returns the container with this address; waits for one that has just started. */
+  /** Returns the current data once it includes the client, or after the timeout. */
   private synchronized @Nullable Knowledge about(String client) throws InterruptedException {
     long end = System.nanoTime() + patience.toNanos();
     while (true) {

@@ -17,14 +17,14 @@ import java.util.concurrent.Semaphore;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Takes questions over UDP and TCP at one address, and sends the answers. */
+/** The UDP and TCP sockets of a DNS server at one address. Passes each query to a handler. */
 final class NameServerPorts implements Closeable {
   private static final Logger LOG = LoggerFactory.getLogger(NameServerPorts.class);
   static final int PORT = 53;
   private static final int LARGEST = 4_096;
   private static final int MOST_QUERIES = 1_000;
 
-  /** Answers one question; an empty answer is not sent. */
+  /** Returns the response to a query, or an empty array for none. */
   interface Answerer {
     byte[] answer(byte[] query, InetAddress from, boolean overTcp)
         throws InterruptedException, IOException;
@@ -45,9 +45,9 @@ final class NameServerPorts implements Closeable {
   }
 
   /**
-   * Opens the ports.
+   * Binds port 53 at an address, and starts to serve.
    *
-   * @throws IOException if another program has one of them, or the host lacks the address
+   * @throws IOException if another program has the port, or the host does not have the address
    */
   static NameServerPorts open(String address, Executor threads, Answerer answerer)
       throws IOException {
@@ -65,13 +65,13 @@ final class NameServerPorts implements Closeable {
     }
   }
 
-  /** Takes the ports in this thread's network namespace; questions wait until {@link #serve}. */
+  /** Binds the sockets in this thread's network namespace. Queries queue until {@link #serve}. */
   static NameServerPorts bind(InetSocketAddress at, Executor threads, Answerer answerer)
       throws IOException {
     NameServerPorts ports =
         new NameServerPorts(new DatagramSocket(null), new ServerSocket(), threads, answerer);
     try {
-      // A daemon and its stand-in may both have the ports while one takes over from the other.
+      // The daemon and the process that serves DNS in its absence share the ports at a handover.
       ports.udp.setOption(StandardSocketOptions.SO_REUSEPORT, true);
       ports.udp.bind(at);
       ports.tcp.setOption(StandardSocketOptions.SO_REUSEPORT, true);

@@ -18,8 +18,8 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
 
 /**
- * The names in each network that has a container on this node. Thread-safe. Large swarms have news
- * many times a second, so the names of a network are sorted only when somebody asks for one.
+ * The DNS names of all overlay networks that this node has. Large swarms change many times a
+ * second, so a network's index is built only on its first lookup. Thread-safe.
  */
 final class NameTable {
   /** The order in which Docker searches the networks of a container. */
@@ -36,10 +36,10 @@ final class NameTable {
   }
 
   /**
-   * Finds a name in these networks. It may end with that of a network, as in {@code db.back}.
+   * Looks up a name, which may be qualified with a network, as in {@code db.back}.
    *
-   * @param name without a dot at its end
-   * @return the best match first; empty if no network knows the name
+   * @param name without a trailing dot
+   * @return the best match first; empty if no network has the name
    */
   List<Found> find(Collection<String> networks, String name) {
     String wanted = name.toLowerCase(Locale.ROOT);
@@ -51,17 +51,16 @@ final class NameTable {
         .toList();
   }
 
-  /** Returns the name of an address in these networks; empty if it has none. */
   Optional<String> nameOf(Collection<String> networks, InetAddress address) {
     return in(networks).flatMap(names -> names.nameOf(address).stream()).findFirst();
   }
 
-  /** Whether it has the names of one of these networks. */
+  /** Whether this node has any of these networks. */
   boolean hasAny(Collection<String> networks) {
     return networks.stream().anyMatch(present::contains);
   }
 
-  /** Describes the container that has an address, as far as the managers know it. */
+  /** Describes the container that has an address, from the managers' state alone. */
   Optional<NetworkedContainer> holder(String address) {
     List<TaskEndpoint> tasks = List.copyOf(endpoints.state().tasks().values());
     return tasks.stream()
@@ -69,7 +68,7 @@ final class NameTable {
         .findFirst()
         .map(
             found -> {
-              // A plain container has one entry for each of its networks.
+              // A container that is not a task has a separate entry for each of its networks.
               Map<String, String> addresses = new HashMap<>();
               tasks.stream()
                   .filter(
@@ -93,13 +92,13 @@ final class NameTable {
             });
   }
 
-  /** Whether a network is an overlay without a way out. */
+  /** Whether a network is an overlay that was created with {@code --internal}. */
   boolean isInternal(String network) {
     OverlayNetwork known = endpoints.state().networks().get(network);
     return known != null && known.internal();
   }
 
-  /** Whether a container reaches the node's name server at the address that it was created with. */
+  /** Whether a container can reach the name server at the address that it was created with. */
   boolean serves(NetworkedContainer container, Set<String> onHost) {
     return container.resolver().equals(OverlayNames.NAME_SERVER)
         ? onHost.contains(OverlayNames.NAME_SERVER)

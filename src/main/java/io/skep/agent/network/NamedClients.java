@@ -8,7 +8,10 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/** Finds the senders that firewalls name, and to which they may restrict a published port. */
+/**
+ * Picks client addresses for probes from the source ranges in firewall rules, because a published
+ * port may be open only to those ranges.
+ */
 final class NamedClients {
   private static final int MOST = 6;
   private static final Pattern SOURCES =
@@ -20,9 +23,9 @@ final class NamedClients {
   private NamedClients() {}
 
   /**
-   * Returns an address from each of the first blocks.
+   * Returns one address from each of the first few source ranges.
    *
-   * @param gateways the host's IPv4 addresses in bridges; a block with one is meant for containers
+   * @param gateways the host's IPv4 addresses in bridges; a range with one is meant for containers
    */
   static List<String> of(List<Firewall> firewalls, boolean ipv6, List<String> gateways) {
     return firewalls.stream()
@@ -52,7 +55,7 @@ final class NamedClients {
         .map(first -> IpBlock.text(IpBlock.plus(first.getAddress(), place)));
   }
 
-  /** Returns an address as the kernel writes it; empty for any other word. */
+  /** Returns an IP address in canonical form; empty if the text is not an address. */
   static Optional<String> literal(String word) {
     try {
       return ADDRESS.matcher(word).matches()

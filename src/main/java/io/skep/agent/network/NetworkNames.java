@@ -17,23 +17,22 @@ import java.util.TreeSet;
 import java.util.stream.Stream;
 
 /**
- * The names in one network. Several services and containers may share a name, which then leads to
- * those of them that are most likely to answer. Immutable.
+ * The DNS names in one overlay network. If several services or containers share a name, it resolves
+ * to those with the best {@link Rank}. Immutable.
  */
 final class NetworkNames {
   private static final String TASKS = "tasks.";
 
-  /** How likely an address is to answer; the best comes first. */
+  /** How likely an address is to accept connections; the best comes first. */
   enum Rank {
-    /** It takes connections. */
     READY,
-    /** It did so until its node fell silent. */
+    /** Was ready until its node stopped responding. */
     SILENT,
-    /** A task that starts or stops, or a service without a ready task. */
+    /** A task that is starting or stopping, or a service without a ready task. */
     UNREADY
   }
 
-  /** The IPv4 addresses of a name in a network; they may be none. */
+  /** The IPv4 addresses of a name in a network, which may be none. */
   record Found(OverlayNetwork network, Rank rank, List<String> addresses) {}
 
   private record Holders(Rank rank, Set<String> addresses) {}
@@ -98,13 +97,13 @@ final class NetworkNames {
     }
   }
 
-  /** Finds a name, which is given in lower case. */
+  /** Looks up a name, which must be in lower case. */
   Optional<Found> find(String name) {
     return Optional.ofNullable(byName.get(name))
         .map(holders -> new Found(network, holders.rank(), List.copyOf(holders.addresses())));
   }
 
-  /** Finds a name that ends with that of this network, as in {@code db.back}. */
+  /** Looks up a name that is qualified with this network, as in {@code db.back}. */
   Optional<Found> findQualified(String name) {
     String suffix = "." + network.name().toLowerCase(Locale.ROOT);
     return name.endsWith(suffix)
@@ -112,7 +111,7 @@ final class NetworkNames {
         : Optional.empty();
   }
 
-  /** Returns the name of the container or service at an address, followed by the network's. */
+  /** Returns {@code NAME.NETWORK} for the container or service at an address. */
   Optional<String> nameOf(InetAddress address) {
     return ipv4(address).map(byAddress::get).map(name -> name + "." + network.name());
   }

@@ -15,55 +15,51 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Decides when a node compares its networks: after each message of the managers, after each event
- * of a container, and every few seconds, as others may change the settings too. Thread-safe.
+ * The loop that reconciles a node's networks. A round runs after each update from the managers,
+ * after each container event, and periodically, as others may change the settings too. Thread-safe.
  */
 final class NetworkRounds {
-  // Operators know these lines, and set their level, under that name.
+  // Operators know these log lines, and configure their level, under the name NodeNetworks.
   private static final Logger LOG = LoggerFactory.getLogger(NodeNetworks.class);
 
-  /** The interval at which the kernel's settings are checked if changes may go unnoticed. */
+  /** The interval for reading the kernel's settings if their changes are not notified. */
   private static final Duration CHECK = Duration.ofSeconds(3);
 
-  /** The same if changes are told, as a few settings have no messages. */
+  /** The interval if changes are notified; still needed, as a few settings send no notification. */
   private static final Duration RARE_CHECK = Duration.ofSeconds(15);
 
-  /** What that grows to while nothing happens. */
+  /** The interval grows to this value while nothing happens. */
   private static final Duration RAREST_CHECK = Duration.ofMinutes(1);
 
-  /**
-   * The least pause between rounds if only services change, as during the deployment of a stack.
-   */
+  /** Batches updates that change only services, as during the deployment of a stack. */
   private static final Duration GATHER = Duration.ofMillis(500);
 
-  /** The pause after a round that failed again. */
   private static final Duration RETRY = Duration.ofSeconds(1);
 
   /**
-   * So many rounds must fail in a row to be a problem of the node. One fails whenever the engine
-   * removes a bridge in the middle of it.
+   * How many rounds must fail in a row before the node reports a problem. A single round fails
+   * whenever the engine removes a bridge in the middle of it.
    */
   private static final int ATTEMPTS = 3;
 
-  /** How long a container may wait for its connections. */
+  /** How long a container may wait for its networks to be set up. */
   static final Duration LIMIT = Duration.ofSeconds(15);
 
-  /** What happens in a round. */
   interface Work {
     /**
-     * Compares everything once, and returns what somebody else had changed.
+     * Reconciles everything once, and returns the changes by others that it has repaired.
      *
-     * @param look whether to read the kernel's settings, too
+     * @param look whether to read the kernel's settings, rather than trust the last write
      */
     List<String> compare(NetworkState all, boolean look) throws InterruptedException, IOException;
 
-    /** The last round has failed, so the next cannot build on it. */
+    /** Called after a round has failed, so that the next does not rely on its results. */
     void failed();
 
-    /** Whether the last round has left something for another. */
+    /** Whether the last round has left work for another. */
     boolean isUnfinished();
 
-    /** Whether the kernel tells of changes at present, or there is nothing to change. */
+    /** Whether the kernel currently notifies all changes, or there is nothing to reconcile. */
     boolean isTold();
   }
 
@@ -72,7 +68,7 @@ final class NetworkRounds {
   // Guarded by this.
   private NetworkState state = NetworkState.NONE;
 
-  /** The same with the parts of an update of which others are still to come. */
+  /** The state including the parts of a multi-part update that is not complete yet. */
   private NetworkState arriving = NetworkState.NONE;
 
   private Consumer<InLine> listener = done -> {};
@@ -80,7 +76,7 @@ final class NetworkRounds {
   private long asked;
   private long done;
 
-  /** The last round that somebody waits for. */
+  /** The number of the latest round that a caller waits for. */
   private long awaited;
 
   private String problem = "";
@@ -89,13 +85,12 @@ final class NetworkRounds {
   /** Whether the kernel's settings have changed since they were last read. */
   private boolean touched;
 
-  /** Whether services have changed since the last round began. */
+  /** Whether a services-only update is waiting to be batched. */
   private boolean gathering;
 
-  /** When they were last read. */
   private long looked;
 
-  /** When a round last had a cause other than the time, or repaired something. */
+  /** When a round last repaired something, or ran for a reason other than the timer. */
   private long stirred = System.nanoTime();
 
   NetworkRounds(Work work) {
@@ -106,7 +101,7 @@ final class NetworkRounds {
     listener = next;
   }
 
-  /** Takes a message of the managers, and returns the ids of the networks that it removes. */
+  /** Applies an update from the managers, and returns the IDs of the networks that it removes. */
   synchronized List<String> update(NetworkUpdate update) {
     boolean onlyServices =
         !update.complete()
@@ -116,7 +111,7 @@ final class NetworkRounds {
             && arriving.services().keySet().containsAll(update.removed());
     arriving = arriving.with(update);
     if (update.complete()) {
-      told = -1; // It may come from a new leader, who does not know what this node has applied.
+      told = -1; // A new leader does not know which version is applied.
     }
     if (update.more()) {
       return List.of();
@@ -144,13 +139,12 @@ final class NetworkRounds {
     return problem;
   }
 
-  /** Asks for a round soon. */
   synchronized void ask() {
     asked++;
     notifyAll();
   }
 
-  /** Waits for a round that begins after this call. Throws (unavailable) after the limit. */
+  /** Waits for a round that starts after this call. Throws an EngineException on timeout. */
   synchronized void awaitNext() {
     ask();
     long mine = asked;
@@ -158,7 +152,7 @@ final class NetworkRounds {
     await(() -> done >= mine);
   }
 
-  /** Waits until the managers have said something. Throws (unavailable) after the limit. */
+  /** Waits until the managers' state meets a condition. Throws an EngineException on timeout. */
   void awaitState(Predicate<NetworkState> reached) {
     await(() -> reached.test(state));
   }
@@ -184,21 +178,20 @@ final class NetworkRounds {
     return closed;
   }
 
-  /** Lets {@link #run} and all who wait return. */
+  /** Makes {@link #run} and all waiting callers return. */
   synchronized void close() {
     closed = true;
     notifyAll();
   }
 
-  /** Somebody has changed the kernel's settings. */
   synchronized void touch() {
     touched = true;
     notifyAll();
   }
 
   /**
-   * Waits for some time, but only as long as nobody asks for more than so many rounds. If somebody
-   * changes the kernel's settings, it ends soon. Not at once: it may have been the last round.
+   * Waits up to a maximum time, or until a round after the given one is requested. A kernel change
+   * shortens the wait but does not end it, because the last round may have caused that change.
    */
   private synchronized void pause(Duration most, long rounds) {
     long begin = System.nanoTime();
@@ -221,7 +214,7 @@ final class NetworkRounds {
     pause(RETRY, Long.MAX_VALUE);
   }
 
-  /** Makes rounds on this thread until {@link #close}. */
+  /** Runs rounds on this thread until {@link #close}. */
   void run() {
     long failures = 0;
     while (!isClosed()) {
@@ -232,7 +225,7 @@ final class NetworkRounds {
         number = gathering ? ++asked : asked;
         gathering = false;
         now = state;
-        // News are passed on at once. What others have changed is looked for afterwards.
+        // A requested round skips reading the kernel, to be fast; the next timed round reads it.
         Duration due = work.isTold() ? RARE_CHECK : CHECK;
         look = number == done || System.nanoTime() - looked > due.toNanos();
         if (touched || number != done) {
@@ -292,12 +285,12 @@ final class NetworkRounds {
     pause(work.isUnfinished() ? RETRY : quiet, number);
   }
 
-  /** The least pause after a round, so that changes add up where rounds are slow. */
+  /** The minimum pause after a round, so that changes are batched where rounds are slow. */
   static Duration restAfter(Duration round) {
     return Duration.ofNanos(Math.min(3 * round.toNanos(), GATHER.toNanos()));
   }
 
-  /** Waits for some time, unless a container waits for a round. */
+  /** Sleeps, unless a container is waiting for a round. */
   private synchronized void rest(Duration time) {
     long end = System.nanoTime() + time.toNanos();
     try {
@@ -310,7 +303,7 @@ final class NetworkRounds {
     }
   }
 
-  /** The time until the next check, after nothing has happened for so long. */
+  /** The time until the next check, which grows with the time that nothing has happened. */
   static Duration rareCheck(Duration calm) {
     return Duration.ofNanos(
         Math.clamp(calm.toNanos(), RARE_CHECK.toNanos(), RAREST_CHECK.toNanos()));

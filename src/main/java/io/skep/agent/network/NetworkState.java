@@ -14,10 +14,10 @@ import org.pcollections.HashTreePMap;
 import org.pcollections.PMap;
 
 /**
- * What the managers have said about the swarm's networks. Immutable; all maps are by id.
+ * The swarm's network state as the managers have sent it. Immutable; all maps are by ID.
  *
- * @param version the index of the last event that it includes
- * @param port the UDP port of overlay networks
+ * @param version the log index of the last event that it includes
+ * @param port the UDP port of VXLAN
  */
 record NetworkState(
     long version,
@@ -28,7 +28,6 @@ record NetworkState(
     PMap<String, TaskEndpoint> tasks) {
   private static final Pattern SHORT_ID = Pattern.compile("[0-9a-f]{12}");
 
-  /** The state before the first message. */
   static final NetworkState NONE =
       new NetworkState(
           0,
@@ -58,7 +57,7 @@ record NetworkState(
     return after;
   }
 
-  /** Returns the state without nodes that a node cannot reach, as they use another IP version. */
+  /** Returns the state without the nodes that have no address of the given node's IP version. */
   NetworkState reachableFrom(Peer node) {
     boolean ipv6 = node.address().contains(":");
     List<String> others =
@@ -71,12 +70,12 @@ record NetworkState(
         : new NetworkState(version, port, nodes.minusAll(others), networks, services, tasks);
   }
 
-  /** Whether a task or plain container holds this address in a network. */
+  /** Whether a task or other container has this address in a network. */
   boolean hasAddress(String network, String address) {
     return tasks.values().stream().anyMatch(task -> address.equals(task.addresses().get(network)));
   }
 
-  /** Whether the service of a task has ports in the routing mesh. */
+  /** Whether the service of a task publishes ports in the routing mesh. */
   boolean publishes(String task) {
     TaskEndpoint known = tasks.get(task);
     ServiceEndpoint service = known == null ? null : services.get(known.service());
@@ -91,13 +90,13 @@ record NetworkState(
     return Optional.ofNullable(nodes.get(id));
   }
 
-  /** Whether a task is ready, and its node is neither silent nor down. */
+  /** Whether a task is ready, and its node is responding and not down. */
   boolean isReady(TaskEndpoint task) {
     return task.ready()
         && node(task.node()).filter(node -> !node.down() && !node.silent()).isPresent();
   }
 
-  /** The host names that users have chosen for the tasks of a node. */
+  /** The host names that users have chosen for a node's tasks, without the generated ones. */
   List<String> hostnamesOn(String node) {
     return tasks.values().stream()
         .filter(task -> task.node().equals(node) && !task.service().isEmpty())

@@ -10,16 +10,15 @@ import java.util.TreeSet;
 import java.util.function.Predicate;
 
 /**
- * The overlay networks that the engine has made and this node can carry.
+ * The overlay networks that exist on this node's engine and that the node can use.
  *
- * @param gateways those of them that have the present layout
+ * @param gateways the subset whose gateway is in the {@link GatewayNamespace}, not on the host
  * @param host the host's devices
  */
 record NodeLayout(List<OverlayNetwork> networks, Gateways gateways, Links host) {
-  /** No networks. */
   static final NodeLayout NONE = new NodeLayout(List.of(), Gateways.NONE, Links.NONE);
 
-  /** Looks at the host, and makes the {@link GatewayNamespace} if it is needed. */
+  /** Inspects the host, and creates the {@link GatewayNamespace} if it is needed. */
   static NodeLayout find(NetworkState state, Predicate<OverlayNetwork> usable)
       throws IOException, InterruptedException {
     Links host = Links.read(0);
@@ -35,7 +34,7 @@ record NodeLayout(List<OverlayNetwork> networks, Gateways gateways, Links host) 
     return new NodeLayout(networks, gateways, host);
   }
 
-  /** The kernel's numbers of the bridges. They change when the engine makes a network anew. */
+  /** The bridges' device indexes, which change when the engine re-creates a network. */
   List<Integer> bridges() {
     return networks.stream()
         .flatMap(network -> host.named(OverlayNames.bridge(network.vxlan())).stream())
@@ -43,7 +42,7 @@ record NodeLayout(List<OverlayNetwork> networks, Gateways gateways, Links host) 
         .toList();
   }
 
-  /** The addresses of the host at which the containers of old networks ask for names. */
+  /** The host addresses that must serve DNS for networks whose gateway is on the host. */
   Set<String> hostNameServers() {
     Set<String> addresses = new TreeSet<>();
     for (OverlayNetwork network : networks) {

@@ -30,16 +30,14 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps the kernel's network settings in line with what the managers have said. One thread compares
- * them in {@link NetworkRounds}.
+ * The agent's entry point for overlay networks and the routing mesh. Keeps the kernel's settings in
+ * line with the managers' state, on one thread that runs the {@link NetworkRounds}.
  */
 public final class NodeNetworks implements ContainerNetworks {
   private static final Logger LOG = LoggerFactory.getLogger(NodeNetworks.class);
-
-  /** How many repairs of one round the managers are told. */
   private static final int MOST_NAMED = 20;
 
-  /** How long a round waits for the engine before it goes on with the last containers. */
+  /** How long a reconciliation waits for the engine before it uses the cached containers. */
   private static final Duration ENGINE_PATIENCE = Duration.ofSeconds(1);
 
   private final NodeId self;
@@ -47,7 +45,7 @@ public final class NodeNetworks implements ContainerNetworks {
   private final Runnable releaseClaim;
   private final TunnelKeys keys;
 
-  /** Used by the thread of the rounds only, until that has ended. */
+  /** Used only by the reconciliation thread, until that has ended. */
   private final HostNetworks host;
 
   private final FaultFinder faults;
@@ -74,11 +72,7 @@ public final class NodeNetworks implements ContainerNetworks {
     this.events = Thread.ofVirtual().name("network-events").unstarted(this::watch);
   }
 
-  /**
-   * Starts to keep the networks of a node, if it can carry any.
-   *
-   * @param containers runs the containers of the node
-   */
+  /** Starts the networks of a node; returns a no-op implementation if the node cannot have any. */
   public static ContainerNetworks start(NodeId self, Engine containers) {
     if (!(containers instanceof NetworkEngine engine)) {
       return ContainerNetworks.none("");
@@ -99,10 +93,10 @@ public final class NodeNetworks implements ContainerNetworks {
     return networks;
   }
 
-  /** Does what {@link #start} needs and can be done before, without changing any setting. */
+  /** Warms up for {@link #start}, without changing any setting. */
   public static void prepare(Engine containers) {
     if (containers instanceof NetworkEngine engine && Requirements.missing(engine).isEmpty()) {
-      // It is never started, and only loads the classes.
+      // This instance is never started; it only loads the classes.
       var _ =
           new NodeNetworks(new NodeId("warmup"), engine, () -> {}, TunnelKeys.generate())
               .mtuAt("127.0.0.1");
@@ -137,7 +131,7 @@ public final class NodeNetworks implements ContainerNetworks {
     }
   }
 
-  /** A network of plain containers alone has no task whose end would remove it. */
+  /** Removes a network from the engine. If it had no tasks, no task's removal would do that. */
   private void release(String network) {
     try {
       engine.release(network);
@@ -262,7 +256,7 @@ public final class NodeNetworks implements ContainerNetworks {
       Future<Optional<EngineException>> listing = containers.refreshAside(all);
       NetworkState now = all;
       Losses losses = leaderless.losses();
-      // An engine that hangs must not keep the kernel from following the news.
+      // A hanging engine must not keep the kernel from following the managers' updates.
       while (!LocalContainers.isDone(listing, ENGINE_PATIENCE) && !rounds.isClosed()) {
         now = rounds.state();
         losses = leaderless.losses();

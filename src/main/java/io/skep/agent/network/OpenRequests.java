@@ -9,21 +9,20 @@ import java.util.stream.Stream;
 
 /**
  * Counts the requests that a container has received over TCP and not answered yet. The kernel knows
- * when a connection has last carried data each way: if the last data came in, an answer is due.
- * Connections that are merely kept open do not count.
+ * when a connection last carried data in each direction: if the last data came in, a response is
+ * due. Idle keep-alive connections do not count.
  */
 final class OpenRequests {
-  /** How long a new connection may take to carry its first request, in milliseconds. */
+  /** How long a new connection may take to send its first request. */
   private static final long FRESH = 500;
 
   private OpenRequests() {}
 
-  /** Counts the open requests among the sockets of a container. */
   static long count(List<TcpSocket> sockets) {
     return open(sockets).count();
   }
 
-  /** Counts those that have carried data within this time. */
+  /** Counts the open requests whose connection has carried data within the given time. */
   static long countRecent(List<TcpSocket> sockets, Duration age) {
     return open(sockets)
         .filter(each -> Math.min(each.sent().age(), each.received().age()) < age.toMillis())
@@ -45,12 +44,12 @@ final class OpenRequests {
     long sent = connection.sent().age();
     long received = connection.received().age();
     if (sent == 0) {
-      return true; // An answer is on its way, or the connection is being set up.
+      return true; // A response is being sent, or the connection is being set up.
     }
     if (connection.received().bytes() == 0) {
       return received < FRESH;
     }
-    boolean together = received == sent && received < FRESH; // Which was last cannot be told.
+    boolean together = received == sent && received < FRESH; // The order is unknown.
     return connection.sent().bytes() == 0 || received < sent || together;
   }
 }

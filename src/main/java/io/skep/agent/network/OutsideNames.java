@@ -11,11 +11,11 @@ import java.util.Set;
 import org.xbill.DNS.Message;
 import org.xbill.DNS.Rcode;
 
-/** Answers the questions that neither the swarm nor the engine can. */
+/** Resolves the DNS names that neither the swarm nor the engine knows, through upstream servers. */
 final class OutsideNames {
   private OutsideNames() {}
 
-  /** Whether a container has no way out of internal networks. */
+  /** Whether a container is attached only to internal networks. */
   static boolean isClosed(NetworkedContainer container, NameTable names) {
     Set<String> others = new HashSet<>(container.all());
     others.removeAll(container.addresses().values());
@@ -24,9 +24,9 @@ final class OutsideNames {
   }
 
   /**
-   * Asks the host's name servers. A container with servers of its own is told of a failure, so that
-   * the engine asks those next, from inside the container. In networks with the old layout, the
-   * engine does not know them.
+   * Forwards a query to the host's name servers. A container with its own servers gets SERVFAIL, so
+   * that the engine tries those next, from inside the container. In networks created by release
+   * 0.2.0 the engine does not know those servers, so they are queried from here.
    */
   static byte[] answer(
       Message asked, byte[] query, NetworkedContainer client, NameTable names, boolean overTcp) {
@@ -44,8 +44,8 @@ final class OutsideNames {
   }
 
   /**
-   * Returns commands for a container that runs on when its node leaves the swarm. The engine will
-   * go on asking the address of the node's name server, which cannot be changed.
+   * Returns shell commands that keep DNS working in a container after its node has left the swarm.
+   * The engine keeps forwarding to the node's name server, so that address is DNATed upstream.
    */
   static String afterLeaving(NetworkedContainer container) {
     List<String> servers =

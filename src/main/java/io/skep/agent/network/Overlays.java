@@ -17,13 +17,13 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * Computes the devices that connect this node's part of overlay networks to those of other nodes.
- * All nodes know where each address is, so no packet has to be flooded.
+ * Computes the VXLAN devices that connect this node's overlay bridges to those of other nodes.
+ * Every node knows where each address is, so no packet has to be flooded.
  */
 final class Overlays {
   private Overlays() {}
 
-  /** The address from which this host sends; empty for any, as behind NAT it has another one. */
+  /** The source address for VXLAN: the advertised one, or empty (any) if the host is behind NAT. */
   static String ownAddress(Peer node) throws IOException {
     String advertised = node.address();
     return advertised.isEmpty()
@@ -33,10 +33,10 @@ final class Overlays {
   }
 
   /**
-   * Returns the device of a network.
+   * Returns the VXLAN device of a network.
    *
-   * @param local the address from which this host sends its packets; empty for any
-   * @param gateway whether the gateway answers for virtual IPs
+   * @param local the source address of its packets; empty for any
+   * @param gateway whether virtual IPs resolve to the gateway's MAC address
    */
   static VxlanDevice device(
       NetworkState state,
@@ -84,7 +84,6 @@ final class Overlays {
         neighbours);
   }
 
-  /** The ids of a container's overlay networks. */
   static Set<String> of(NetworkedContainer container) {
     Set<String> joined = new HashSet<>(container.addresses().keySet());
     joined.remove(NetworkEngine.MESH);

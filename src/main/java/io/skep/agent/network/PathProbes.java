@@ -27,22 +27,22 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Finds out what passes between this node and others on the way that containers' packets take: in
- * VXLAN, to a network namespace. Any node answers the probes of others until this is closed.
+ * Tests which packet sizes pass between this node and others on the path that container traffic
+ * takes: over VXLAN into a network namespace. Also answers the other nodes' probes until closed.
  */
 final class PathProbes implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(PathProbes.class);
 
-  /** A packet whose checksum the network card computes, as for most packets of containers. */
+  /** The size of a small probe. Its checksum is offloaded to the NIC, as for most packets. */
   private static final int SMALL = 100;
 
   /**
-   * A datagram that the kernel splits, see {@link ProbeDevice#viaKernel}. It has to compute the
-   * checksum itself, so that this arrives also if the network card does that wrong.
+   * A size that the kernel fragments; see {@link ProbeDevice#viaKernel}. The kernel then computes
+   * the checksum itself, so the datagram arrives even if checksum offloading is broken.
    */
   private static final int SPLIT = 800;
 
-  /** The steps in which the largest packet that passes is looked for, in bytes. */
+  /** The step sizes, in bytes, of the search for the largest packet that passes. */
   private static final List<Integer> STEPS = List.of(256, 32, 4, 1);
 
   private static final int IP_AND_UDP = 28;
@@ -60,12 +60,12 @@ final class PathProbes implements AutoCloseable {
   private final ProbeDevice device;
   private final ProbeSockets sockets;
 
-  /** Null if only the sizes of packets are tried. */
+  /** Null if only packet sizes are probed. */
   private final @Nullable TunnelProbes tunnel;
 
   private final ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor();
 
-  /** The largest packet that each node has confirmed, by its number; 0 for a split one. */
+  /** The largest size that each node has acknowledged, by node number; 0 for a fragmented probe. */
   private final Map<Integer, Integer> confirmed = new ConcurrentHashMap<>();
 
   private final Map<Integer, Semaphore> answers = new ConcurrentHashMap<>();
@@ -87,10 +87,10 @@ final class PathProbes implements AutoCloseable {
   }
 
   /**
-   * Gets ready for probes.
+   * Creates the probe device and starts answering.
    *
-   * @param local the address from which this host sends; empty for any
-   * @throws IllegalStateException with the words of the kernel's tools if that fails
+   * @param local the source address of this host; empty for any
+   * @throws IllegalStateException with the error of the kernel's tools if that fails
    */
   static PathProbes open(Peer self, Collection<Peer> others, String local, OpenPaths wanted)
       throws IOException, InterruptedException {
@@ -102,7 +102,7 @@ final class PathProbes implements AutoCloseable {
     PathProbes probes =
         new PathProbes(self, wanted.mtu(), others, device, opened.sockets(), tunnel);
     try {
-      // The VXLAN network identifiers follow that of the routing mesh.
+      // Uses the VXLAN network identifiers just above that of the routing mesh.
       long id = MeshAddresses.VXLAN + (onlySizes ? 2 : 1);
       device.create(new Links.Vxlan(id, wanted.port(), local), wanted.mtu());
       if (tunnel != null) {
@@ -117,7 +117,7 @@ final class PathProbes implements AutoCloseable {
     return probes;
   }
 
-  /** Tries the ways to these nodes at the same time. */
+  /** Probes the paths to these nodes concurrently. */
   Map<String, AgentAnswer.Path> probe(Collection<String> nodes)
       throws IOException, InterruptedException {
     Map<String, Future<AgentAnswer.Path>> trials = new HashMap<>();
@@ -141,12 +141,12 @@ final class PathProbes implements AutoCloseable {
     return paths;
   }
 
-  /** The nodes whose probes have arrived. */
+  /** The IDs of the nodes whose probes have arrived. */
   List<String> heard() {
     return numbers.keySet().stream().filter(id -> heard.contains(numbers.get(id))).toList();
   }
 
-  /** The nodes whose packets reach the port of the encrypted tunnel. */
+  /** The IDs of the nodes whose packets reach the WireGuard port. */
   List<String> heardByTunnel() throws InterruptedException {
     return tunnel == null ? List.of() : tunnel.heard();
   }
@@ -165,7 +165,7 @@ final class PathProbes implements AutoCloseable {
     return new AgentAnswer.Path(true, largest, transfers);
   }
 
-  /** Whether most packets are confirmed. Otherwise any later probe could fail by chance. */
+  /** Whether most packets are acknowledged. Otherwise any later probe could fail by chance. */
   private boolean isSteady(int node) throws IOException, InterruptedException {
     Semaphore answered = answers(node);
     answered.drainPermits();
@@ -201,7 +201,7 @@ final class PathProbes implements AutoCloseable {
     return confirmed.getOrDefault(node, SMALL);
   }
 
-  /** Sends a packet of this size until it is confirmed, but not for long. */
+  /** Sends a packet of this size a few times, and returns whether it was acknowledged. */
   private boolean passes(int node, int size) throws IOException, InterruptedException {
     for (int i = 0; i < TRIES; i++) {
       send(node, size, false);
@@ -217,9 +217,9 @@ final class PathProbes implements AutoCloseable {
   }
 
   /**
-   * Sends a packet. Confirmations are always split, so that they tell nothing about the way back.
+   * Sends a probe or an ack. Acks are always fragmented, so the return path does not matter.
    *
-   * @param size that of the packet, or of the one to confirm; 0 for a split one
+   * @param size the size of the probe to send or to acknowledge; 0 for a fragmented one
    */
   private void send(int node, int size, boolean confirms) throws IOException {
     boolean split = confirms || size == 0;

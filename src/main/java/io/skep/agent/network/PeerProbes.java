@@ -18,11 +18,11 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
- * Finds the {@link Losses} for a node without a leader, by asking the hosts of the tasks that it
- * sends connections to. Not thread-safe.
+ * Detects failed tasks and hosts for a node that has no leader, by querying the hosts of the tasks
+ * that it sends connections to. Not thread-safe.
  */
 final class PeerProbes implements AutoCloseable {
-  /** The interval at which to {@link #look}. */
+  /** How often to call {@link #look}. */
   static final Duration INTERVAL = Duration.ofMillis(250);
 
   private final String self;
@@ -31,30 +31,22 @@ final class PeerProbes implements AutoCloseable {
   private final Set<String> ended = new HashSet<>();
   private NetworkState indexed = NetworkState.NONE;
 
-  /** The ready tasks of services on other nodes, by node. */
+  /** The IDs of the ready service tasks on other nodes, by node ID. */
   private Map<String, List<String>> tasks = Map.of();
 
-  /**
-   * Creates the probes.
-   *
-   * @param isDead is asked about a host that gives no reply, as that alone says nothing
-   */
+  /** {@code isDead} is consulted for a host that does not reply, as that alone proves nothing. */
   PeerProbes(String self, TaskProber prober, Predicate<Peer> isDead) {
     this.self = self;
     this.prober = prober;
     this.isDead = isDead;
   }
 
-  /** Begins with the ended tasks that earlier probes have found. */
+  /** Starts from the ended tasks that earlier probes have found. */
   void know(Losses earlier) {
     ended.addAll(earlier.tasks());
   }
 
-  /**
-   * Sends the probes that are due, and returns all that is known by now.
-   *
-   * @param own the processes of this node's tasks
-   */
+  /** Sends the probes that are due, and returns all failures that are known so far. */
   Losses look(NetworkState state, Map<String, Seen> own) {
     index(state);
     prober
@@ -89,7 +81,7 @@ final class PeerProbes implements AutoCloseable {
     }
   }
 
-  @SuppressWarnings("ReferenceEquality") // An equal state that is not the same only costs time.
+  @SuppressWarnings("ReferenceEquality") // An equal copy only costs a needless re-index.
   private void index(NetworkState state) {
     if (state == indexed) {
       return;

@@ -15,14 +15,14 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Finds routing rules of other programs that part outside clients from tasks. No node can send as
- * such a client, so the kernel is asked how it would route the packets.
+ * Finds other programs' routing rules that divert packets between external clients and tasks. No
+ * node can send as such a client, so the kernel is asked how it would route the packets.
  *
- * @param problems in words
- * @param certain false if the answer may depend on marks, which only real packets get
+ * @param problems messages for the operator
+ * @param certain false if the result may depend on firewall marks, which only real packets get
  */
 record PolicyRoutes(List<String> problems, boolean certain) {
-  /** Asks for those of the probes that come from a stranger to a task of this host, over IPv4. */
+  /** Checks the IPv4 probes that go from an internet client to a task on this host. */
   static PolicyRoutes of(List<FirewallProbe> probes) throws IOException {
     try (Netlink kernel = Netlink.open(0, Netlink.ROUTE)) {
       List<RoutingRule> foreign =
@@ -48,13 +48,13 @@ record PolicyRoutes(List<String> problems, boolean certain) {
     End task = probe.target();
     Route own = route(kernel, host, probe.to(), client).orElse(null);
     if (own == null || own.device() != index(host, client)) {
-      return Optional.empty(); // The host itself serves no strangers there, as under a full tunnel.
+      return Optional.empty(); // The host itself cannot reply there, as with a full-tunnel VPN.
     }
     boolean arrives =
         route(kernel, host, client, task)
             .filter(it -> it.device() == index(host, task))
             .isPresent();
-    // One route may have several paths.
+    // The same table also counts, because a multipath route has several devices.
     boolean returns =
         route(kernel, host, task, client)
             .filter(it -> it.device() == own.device() || it.table() == own.table())

@@ -13,9 +13,9 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keeps {@link PortSockets}: a few in this process, and larger numbers in another one. Each open
- * file of the daemon delays every program that it starts, and 10,000 of them by 50 ms. The other
- * process ends with its input, and so with the daemon.
+ * Keeps the sockets that reserve published ports: a few in this process, larger numbers in a child
+ * process. Each open file slows every process that the daemon starts; 10,000 cost 50 ms. The child
+ * exits when its input closes, and so with the daemon. See {@link PortSockets} for socket names.
  */
 final class PortHolder implements Closeable {
   private static final int MOST_HERE = 200;
@@ -25,12 +25,12 @@ final class PortHolder implements Closeable {
   private final Set<String> there = new HashSet<>();
   private @Nullable Process other;
 
-  /** Whether sockets were lost, as the other process has ended. */
+  /** Whether the child process has died, and its sockets with it. */
   boolean hasLost() {
     return other != null && !other.isAlive();
   }
 
-  /** Closes all sockets but these. */
+  /** Closes all sockets except these. */
   void keep(Set<String> names) throws IOException {
     List<String> near = here.stream().filter(name -> !names.contains(name)).toList();
     if (!near.isEmpty()) {
@@ -47,10 +47,10 @@ final class PortHolder implements Closeable {
   }
 
   /**
-   * Opens those of these sockets that are not open, and returns the ones whose port is in use.
+   * Opens the sockets that are not open yet, and returns those whose port is in use.
    *
-   * @param refusedBefore those whose program may only be restarting while it has connections; for
-   *     the others, only a socket that listens counts
+   * @param refusedBefore sockets for which lingering connections also count as use, as their
+   *     program may be restarting; for the others, only a listening socket counts
    */
   Set<String> open(Collection<String> names, Set<String> refusedBefore) throws IOException {
     List<String> missing =
@@ -105,7 +105,7 @@ final class PortHolder implements Closeable {
         .start();
   }
 
-  /** Returns when the ports of the other process are free. */
+  /** Kills the child process, and waits until its ports are free. */
   private void dismiss() {
     if (other != null) {
       other.destroyForcibly().onExit().join();

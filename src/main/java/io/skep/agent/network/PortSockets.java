@@ -17,20 +17,19 @@ import java.util.HashMap;
 import java.util.Map;
 
 /**
- * Sockets that are bound and never listen. Each is named {@code PROTOCOL/PORT/ADDRESS}, with an
- * empty address for all. As a program, it keeps them for a {@link PortHolder}.
+ * Sockets that reserve ports: they are bound but never listen. Each is named {@code
+ * PROTOCOL/PORT/ADDRESS}, with an empty address for all. Also runs as a {@link PortHolder}'s child.
  */
 final class PortSockets implements Closeable {
   private final Map<String, NetworkChannel> held = new HashMap<>();
 
-  /** Whether the process has run out of files, so that further ports are only tried. */
+  /** Whether file descriptors have run out, so that further ports are only tested, not held. */
   private boolean full;
 
   /**
-   * Follows orders until its input ends. Each line has the names of sockets, with {@code +} before
-   * those to open, {@code *} before those to open beside connections that linger from an earlier
-   * server, and {@code -} before those to close. The answer has a 0 for each one whose port is in
-   * use, and a 1 for each other.
+   * Executes commands from standard input. Each line has socket names, prefixed with {@code +} to
+   * open, {@code *} to open despite lingering connections of an earlier server, or {@code -} to
+   * close. The response has a digit for each: 0 if the port is in use, otherwise 1.
    */
   public static void main(String[] arguments) throws IOException {
     PortSockets sockets = new PortSockets();
@@ -40,7 +39,7 @@ final class PortSockets implements Closeable {
     }
   }
 
-  /** Follows one line of orders, and returns the answer. */
+  /** Executes one line of commands, and returns the response. */
   String follow(String orders) throws IOException {
     StringBuilder answer = new StringBuilder();
     for (String order : orders.split(" ", -1)) {
@@ -90,7 +89,7 @@ final class PortSockets implements Closeable {
     boolean tcp = parts[0].equals("tcp");
     NetworkChannel socket;
     if (parts[2].contains(".")) {
-      var ipv4 = StandardProtocolFamily.INET; // Java would take 0.0.0.0 for IPv6 too.
+      var ipv4 = StandardProtocolFamily.INET; // Otherwise Java binds 0.0.0.0 for IPv6 too.
       socket = tcp ? SocketChannel.open(ipv4) : DatagramChannel.open(ipv4);
     } else {
       socket = tcp ? SocketChannel.open() : DatagramChannel.open();

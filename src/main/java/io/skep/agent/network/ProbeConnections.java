@@ -24,7 +24,7 @@ import java.util.Set;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Function;
 
-/** One try of some probes in a {@link ProbeHost}: their clients and their servers. */
+/** The client and server sockets for one attempt at some firewall probes in a {@link ProbeHost}. */
 final class ProbeConnections implements Closeable {
   private static final int BACKLOG = 1024;
   private static final int BIND_TRIES = 100;
@@ -35,7 +35,7 @@ final class ProbeConnections implements Closeable {
   private final List<Closeable> opened = new ArrayList<>();
   private final Set<String> servers = new HashSet<>();
 
-  /** A datagram holds the place of its probe in this list. */
+  /** A UDP probe carries its index in this list. */
   private final List<FirewallProbe> probes = new ArrayList<>();
 
   private final Set<FirewallProbe> passed = new HashSet<>();
@@ -45,7 +45,7 @@ final class ProbeConnections implements Closeable {
     this.namespaces = namespaces;
   }
 
-  /** Sends the first packet of a probe, from this port. */
+  /** Sends the first packet of a probe from the given source port. */
   void begin(FirewallProbe probe, int port) throws IOException {
     probes.add(probe);
     serve(probe);
@@ -70,7 +70,7 @@ final class ProbeConnections implements Closeable {
     }
   }
 
-  /** For TCP nothing has to accept: the kernel answers the first packets by itself. */
+  /** Opens the probe's server socket. TCP needs no accept, as the kernel does the handshake. */
   private void serve(FirewallProbe probe) throws IOException {
     End at = probe.target();
     if (!servers.add(probe.protocol() + at)) {
@@ -85,7 +85,7 @@ final class ProbeConnections implements Closeable {
     }
   }
 
-  /** A program that is being started holds copies of the last try's sockets for a moment. */
+  /** Retries a bind, as a process being spawned briefly holds copies of the previous sockets. */
   static <T> T whenFree(ProbeNamespace.Opening<T> binding) throws IOException {
     for (int tried = 1; ; tried++) {
       try {
@@ -111,7 +111,7 @@ final class ProbeConnections implements Closeable {
     return end.isIpv6() ? StandardProtocolFamily.INET6 : StandardProtocolFamily.INET;
   }
 
-  /** Returns the probes that have passed, once nothing has happened for this long. */
+  /** Returns the probes that have passed, once all are done or nothing happens for the timeout. */
   Set<FirewallProbe> await(Duration quiet) throws IOException {
     while (passed.size() + refused < probes.size() && selector.select(quiet.toMillis()) > 0) {
       for (SelectionKey key : selector.selectedKeys()) {

@@ -15,16 +15,16 @@ import java.util.Collection;
 import java.util.List;
 
 /**
- * The VXLAN device that carries probes between nodes. It is of its own, so that a check disturbs no
- * traffic, and works in a swarm without networks.
+ * The VXLAN device that carries probes between nodes. It is a separate device, so that a check
+ * disturbs no traffic and works in a swarm without networks.
  */
 final class ProbeDevice implements AutoCloseable {
   private static final String NAME = "vxprobe";
 
-  /** Behind the addresses of {@link MeshAddresses}, which nodes have here too. */
+  /** Each node has its mesh address on this device, and a second address at this offset. */
   private static final int SECOND = 1 << 14;
 
-  /** The size of the parts into which the kernel splits some datagrams, in bytes. */
+  /** The MTU of the route to the second addresses, which makes the kernel fragment datagrams. */
   private static final int PART = 576;
 
   private final ProbeNamespace namespace;
@@ -37,12 +37,12 @@ final class ProbeDevice implements AutoCloseable {
     this.others = others;
   }
 
-  /** An address of a node to which packets go as they are. */
+  /** A node's address for unfragmented packets. */
   static InetSocketAddress direct(int node) {
     return at(MeshAddresses.ipv4(node));
   }
 
-  /** An address of a node to which the kernel sends only small packets, and splits larger ones. */
+  /** A node's address for which the kernel splits larger datagrams into small fragments. */
   static InetSocketAddress viaKernel(int node) {
     return at(MeshAddresses.ipv4(node + SECOND));
   }
@@ -77,7 +77,7 @@ final class ProbeDevice implements AutoCloseable {
     return Address.of(MeshAddresses.ipv4(number) + length);
   }
 
-  /** Deletes it at once; the kernel takes its time to remove a namespace. */
+  /** Deletes the device explicitly, because the kernel is slow to tear down a namespace. */
   @Override
   public void close() throws IOException {
     try (namespace;

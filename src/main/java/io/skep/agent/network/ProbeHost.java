@@ -24,12 +24,12 @@ import java.util.Set;
 import java.util.UUID;
 
 /**
- * A likeness of this host in network namespaces of its own, into which copies of its firewalls are
- * loaded. It has devices of the same names, and a namespace behind each. So the kernel itself says
- * what the rules do, and no probe leaves it or meets a real container. Not thread-safe.
+ * A simulation of this host in private network namespaces, into which copies of its firewalls are
+ * loaded. It has devices with the same names, and a namespace behind each. So the kernel itself
+ * evaluates the rules, and no probe leaves the host or reaches a real container. Not thread-safe.
  */
 final class ProbeHost implements AutoCloseable {
-  /** Each try of a probe comes from another port, so that it is a new connection. */
+  /** Each attempt at a probe uses another source port, so that it is a new connection. */
   private static final int TRIES = 32;
 
   private static final int FIRST_PORT = 10_000;
@@ -37,17 +37,15 @@ final class ProbeHost implements AutoCloseable {
   private static final String FAR_MAC = "02:00:00:00:01:02";
   private static final String FAR = "far";
 
-  /** The next hop of all routes; an entry for it takes the place of ARP. */
+  /** The next hop of all routes. A static neighbour entry for it replaces ARP. */
   private static final String NEXT = "169.254.0.1";
 
   private static final String NEXT6 = "fe80::1";
 
-  /** An address behind which the host can hide its containers. */
+  /** The host's uplink address, for masquerading. */
   private static final String OUTER = "192.175.48.79";
 
-  /**
-   * Does to probes what Skep's own tables do before and after a firewall; see {@link MeshHooks}.
-   */
+  /** Imitates what Skep's real tables do before and after a firewall; see {@link MeshHooks}. */
   private static final String TABLE =
       """
       table inet skep {
@@ -82,7 +80,7 @@ final class ProbeHost implements AutoCloseable {
   private final List<FirewallProbe> probes;
   private final ProbeNamespace host = new ProbeNamespace();
 
-  /** By the host's device; the two containers of an overlay network by their addresses. */
+  /** The namespace behind each device; by address for the two containers of an overlay network. */
   private final Map<String, ProbeNamespace> behind = new LinkedHashMap<>();
 
   private int tries;
@@ -91,7 +89,7 @@ final class ProbeHost implements AutoCloseable {
     this.probes = probes;
   }
 
-  /** Makes a host without a firewall, through which these probes pass. */
+  /** Builds a simulated host without a firewall, wired so that these probes pass. */
   static ProbeHost of(List<FirewallProbe> probes) throws IOException, InterruptedException {
     ProbeHost made = new ProbeHost(probes);
     try {
@@ -150,7 +148,7 @@ final class ProbeHost implements AutoCloseable {
         .orElse("none");
   }
 
-  /** The rule that does what the routing mesh does, for the connections of one probe. */
+  /** Returns the DNAT rule that imitates the routing mesh for one probe's source ports. */
   private String translation(FirewallProbe probe) {
     End target = probe.target();
     int first = firstPort(probe);
@@ -164,11 +162,7 @@ final class ProbeHost implements AutoCloseable {
     return FIRST_PORT + TRIES * probes.indexOf(probe);
   }
 
-  /**
-   * Gives an end its namespace and address, and routes between it and the host.
-   *
-   * @param table where the host keeps its route
-   */
+  /** Gives an endpoint its namespace, its address, and routes to and from the host. */
   private void connect(Netlink kernel, End end, int table) throws IOException {
     if (end.isHost()) {
       return;
@@ -235,13 +229,13 @@ final class ProbeHost implements AutoCloseable {
   }
 
   private static String in(ProbeNamespace namespace, String command, String input) {
-    // Rules have comments, in which any fixed word could stand on a line of its own.
+    // A random delimiter, as a comment in the rules could contain any fixed word as a line.
     String end = UUID.randomUUID().toString();
     return "nsenter --net=/proc/%d/ns/net %s <<'%s'\n%s\n%s\n"
         .formatted(namespace.pid(), command, end, input, end);
   }
 
-  /** Loads a firewall; returns why that failed, or nothing. */
+  /** Loads a firewall, and returns the errors; empty on success. */
   String load(Firewall firewall) throws InterruptedException {
     try (Netlink kernel = host.netlink()) {
       Links present = Links.read(kernel);
@@ -260,12 +254,12 @@ final class ProbeHost implements AutoCloseable {
     shell.run(in(host, firewall.loader(), firewall.withoutRules()));
   }
 
-  /** Runs commands that change its firewalls. */
+  /** Runs commands that change the loaded firewalls. */
   void change(Collection<String> commands) throws InterruptedException {
     shell.run(in(host, "sh", String.join("\n", commands)));
   }
 
-  /** Tries some of its probes at the same time, and returns those that pass within the limit. */
+  /** Sends some of the probes concurrently, and returns those that pass. */
   Set<FirewallProbe> passing(Collection<FirewallProbe> some, Duration limit) throws IOException {
     if (++tries == TRIES) {
       throw new IOException("there are too many firewalls to try one by one");

@@ -13,21 +13,20 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 
 /**
- * A network namespace that this process alone uses, as each container has one. What arrives in it
- * meets no firewall rule of the host, and reaches nothing but the sockets that were opened here. It
- * ends with this process, if not before.
+ * A private network namespace for probes. Packets that arrive in it meet none of the host's
+ * firewall rules, and reach only the sockets that were opened here. It ends with this process at
+ * the latest.
  */
 final class ProbeNamespace implements AutoCloseable {
-  /** From {@code linux/sched.h}. */
   private static final int CLONE_NEWNET = 0x40000000;
 
-  // The kernel keeps the namespace of each thread; sockets belong to that of the opening one.
+  // Namespaces are per thread, and a socket belongs to that of the thread that opens it.
   private final ExecutorService thread =
       Executors.newSingleThreadExecutor(
           Thread.ofPlatform().daemon().name("network-probes").factory());
   private final long pid;
 
-  /** Makes an empty namespace; throws if this process may not do that. */
+  /** Creates an empty namespace; throws if this process is not allowed to. */
   ProbeNamespace() throws IOException {
     try {
       pid = inside(ProbeNamespace::enter);
@@ -37,15 +36,13 @@ final class ProbeNamespace implements AutoCloseable {
     }
   }
 
-  /** Opens what is used inside. */
   interface Opening<T> {
     T open() throws IOException;
   }
 
-  /** Opened sockets with their namespace. */
   record Opened<T>(ProbeNamespace namespace, T sockets) {}
 
-  /** Makes a namespace and opens sockets in it. */
+  /** Creates a namespace and opens sockets in it. */
   static <T> Opened<T> open(Opening<T> opening) throws IOException {
     ProbeNamespace namespace = new ProbeNamespace();
     try {
@@ -56,7 +53,7 @@ final class ProbeNamespace implements AutoCloseable {
     }
   }
 
-  /** Opens sockets in it, which any thread may use afterwards. */
+  /** Opens sockets in the namespace. Any thread may use them afterwards. */
   <T> T inside(Opening<T> opening) throws IOException {
     try {
       return thread.submit(opening::open).get();
@@ -68,7 +65,7 @@ final class ProbeNamespace implements AutoCloseable {
     }
   }
 
-  /** Moves the current thread into a new network namespace, and returns its id. */
+  /** Moves the current thread into a new network namespace, and returns the thread's ID. */
   private static long enter() throws IOException {
     int failed;
     try {
@@ -94,7 +91,7 @@ final class ProbeNamespace implements AutoCloseable {
             .invokeExact(CLONE_NEWNET);
   }
 
-  /** A thread in it, as long as it is open. The kernel takes that like a process. */
+  /** The ID of the namespace's thread, which the kernel accepts like a PID; valid until closed. */
   long pid() {
     return pid;
   }

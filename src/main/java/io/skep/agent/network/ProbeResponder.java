@@ -16,8 +16,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Answers {@link TaskProbe}s. The kernel has their port, so a table hands them to a socket on
- * another one. It does so behind the host's firewall, which therefore needs no further rule.
+ * Answers {@link TaskProbe}s, with which other nodes ask whether this node's tasks still run. They
+ * arrive on the kernel's VXLAN port, so an nftables table redirects them to a socket on another
+ * port. It does so after the host's firewall, which therefore needs no extra rule.
  */
 final class ProbeResponder implements AutoCloseable {
   private static final String NO_TABLE = "table inet skep_probes\ndelete table inet skep_probes\n";
@@ -33,9 +34,8 @@ final class ProbeResponder implements AutoCloseable {
   /**
    * Starts to answer.
    *
-   * @param local the address at which others ask this host; empty for any
-   * @param port the UDP port of overlay networks
-   * @param processes those of this node's tasks, by task
+   * @param local the address at which other nodes reach this host; empty for any
+   * @param processes the processes of this node's tasks, by task ID
    */
   static ProbeResponder start(String local, int port, Supplier<Map<String, Seen>> processes)
       throws IOException, InterruptedException {
@@ -57,8 +57,8 @@ final class ProbeResponder implements AutoCloseable {
   }
 
   /**
-   * Answers get the port back before they are tracked. A firewall that rejects packets to that port
-   * must not say so, or the host would seem to have rebooted.
+   * Responses get the VXLAN port back before conntrack sees them. ICMP errors from a firewall that
+   * rejects that port are dropped, as they would make the host seem to have rebooted.
    */
   private static String table(int port, int own) {
     return """
@@ -76,7 +76,7 @@ final class ProbeResponder implements AutoCloseable {
         .formatted(port, own, TaskProbe.MAGIC);
   }
 
-  /** The stand-in answers before it has set up its log. */
+  /** Lazy, because the process that answers while the daemon is down sets up logging late. */
   private static Logger log() {
     return LoggerFactory.getLogger(ProbeResponder.class);
   }
@@ -105,7 +105,7 @@ final class ProbeResponder implements AutoCloseable {
     return seen == null ? Finding.UNKNOWN : seen.runs() ? Finding.RUNS : Finding.ENDED;
   }
 
-  /** Removes the table, which a responder that was killed has left. */
+  /** Removes the table, which a killed responder may have left behind. */
   static void removeTable() throws InterruptedException {
     var _ = nft(NO_TABLE);
   }

@@ -12,15 +12,15 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * The sockets for probes between nodes. All are opened at once, as they belong to the network
+ * The sockets for probes between nodes. All are opened together, because they belong to the network
  * namespace of the thread that opens them.
  *
- * @param clients one for a transfer to each node, by its number
+ * @param clients a socket for one TCP transfer to each node, by node number
  */
 record ProbeSockets(
     DatagramChannel datagrams, ServerSocketChannel server, Map<Integer, SocketChannel> clients)
     implements Closeable {
-  /** The port on which nodes listen for probes; nothing else does in their namespace. */
+  /** Always free, because the sockets are in a private namespace. */
   static final int PORT = 4789;
 
   static ProbeSockets open(Collection<Integer> nodes) throws IOException {

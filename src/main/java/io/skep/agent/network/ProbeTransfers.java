@@ -15,8 +15,8 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Transfers over TCP, which are long enough for a network card to split them into packets. Some
- * cards do this wrong for packets inside of VXLAN, though smaller ones pass.
+ * TCP transfers that are long enough to use the network card's segmentation offload. Some cards get
+ * that wrong inside VXLAN, although small packets pass.
  */
 final class ProbeTransfers {
   private static final int LENGTH = 200_000;
@@ -24,7 +24,7 @@ final class ProbeTransfers {
 
   private ProbeTransfers() {}
 
-  /** Answers each transfer with its length, until the socket is closed. */
+  /** Replies to each transfer with its length, until the server socket is closed. */
   static void receive(ServerSocketChannel server, Executor each) {
     try {
       while (true) {
@@ -42,13 +42,13 @@ final class ProbeTransfers {
         DataOutputStream out = new DataOutputStream(Channels.newOutputStream(client))) {
       out.writeLong(in.transferTo(OutputStream.nullOutputStream()));
     } catch (IOException broken) {
-      // The sender notices it.
+      // The sender sees this as a failed transfer.
     }
   }
 
   /** Sends a transfer, and returns whether all of it arrived in time. */
   static boolean succeeds(SocketChannel client, InetSocketAddress to) {
-    // A full buffer would block the sender for minutes.
+    // Closes on a timer, as a full send buffer would block the write for minutes.
     Executor late = CompletableFuture.delayedExecutor(LIMIT_MILLIS, TimeUnit.MILLISECONDS);
     late.execute(() -> close(client));
     try (client;
@@ -66,7 +66,7 @@ final class ProbeTransfers {
     try {
       client.close();
     } catch (IOException e) {
-      // It is of no use any more.
+      // The socket is being discarded anyway.
     }
   }
 }

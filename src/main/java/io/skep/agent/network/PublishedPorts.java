@@ -26,37 +26,37 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Occupies the ports of the routing mesh on this node, so that another program which wants one gets
- * a clear error. The sockets take no connections: the kernel's rules pass them on before. A port
- * that another program has already, such as that of SSH, stays with it.
+ * Reserves the routing mesh's ports on this node by binding them, so that another program that
+ * wants one gets a clear error. The sockets accept no connections, because DNAT comes first. A port
+ * that another program already has, such as SSH's, stays with that program.
  */
 final class PublishedPorts implements Closeable {
   private static final Logger LOG = LoggerFactory.getLogger(PublishedPorts.class);
 
-  /** So many ports of other programs are tried again each time, and are named in the log. */
+  /** Up to this many occupied ports are retried on every call, and named in the log. */
   private static final int FEW = 64;
 
-  /** The least pause between attempts at more of them. */
+  /** The minimum interval between retries if more ports are occupied. */
   private static final Duration RETRY = Duration.ofSeconds(10);
 
-  /** How long this process may need to start a program. */
+  /** How long this process may need to spawn a child. */
   private static final Duration SPAWNING = Duration.ofMillis(200);
 
   private final PortHolder holder = new PortHolder();
   private Set<PublishedPort> wanted = Set.of();
 
-  /** The names of the sockets of each wanted port. */
+  /** The {@link PortSockets} names for each desired port. */
   private Map<PublishedPort, List<String>> sockets = Map.of();
 
-  /** Whether the sockets depend on the host's addresses, and what these were. */
+  /** Whether any port is limited to some addresses, so that the host's addresses matter. */
   private boolean limited;
 
   private List<InetAddress> own = List.of();
   private long tried;
   private volatile Set<PublishedPort> taken = Set.of();
 
-  /** Occupies exactly these ports, as far as they are free. */
-  @SuppressWarnings("ReferenceEquality") // Equal sets that are not the same only cost more time.
+  /** Reserves exactly these ports, as far as they are free. */
+  @SuppressWarnings("ReferenceEquality") // An equal copy only costs more time.
   void hold(Set<PublishedPort> ports) throws IOException {
     if (ports != wanted) {
       limited = ports.stream().anyMatch(PublishedPorts::isLimited);
@@ -65,13 +65,13 @@ final class PublishedPorts implements Closeable {
     if (ports != wanted || !addresses.equals(own) || holder.hasLost()) {
       Set<Long> had = new HashSet<>();
       wanted.stream().filter(this::has).forEach(port -> had.add(port.number()));
-      wanted = Set.of(); // If the rest fails, the next call begins anew.
+      wanted = Set.of(); // If the rest fails, the next call starts over.
       own = addresses;
       sockets = sockets(ports, addresses);
       holder.keep(names(ports));
       take(ports);
       if (taken.stream().anyMatch(port -> had.contains(port.number()))) {
-        // A program that is just being started keeps a copy of the socket that was closed.
+        // A child that is being spawned may still hold a copy of a socket that was just closed.
         LockSupport.parkNanos(SPAWNING.toNanos());
         take(taken);
       }
@@ -93,7 +93,7 @@ final class PublishedPorts implements Closeable {
     }
     Set<String> ofLost = names(lost);
     if (ofLost.size() > refused.size()) {
-      // The other program may want the port on the remaining addresses too.
+      // Releases the port on the remaining addresses, where the other program may want it too.
       Set<String> rest = names(sockets.keySet());
       rest.removeAll(ofLost);
       holder.keep(rest);
@@ -130,7 +130,7 @@ final class PublishedPorts implements Closeable {
       if (port.protocol().equals("sctp")) {
         addresses = List.of(); // Java has no sockets for SCTP.
       } else if (port.isBesideResolver()) {
-        // A socket for all addresses would keep out the name servers that serve this host only.
+        // A wildcard socket would lock out DNS servers that listen on loopback only.
         addresses =
             texts(port.scope(), own.stream().filter(each -> !each.isLoopbackAddress()).toList());
       } else {
@@ -148,7 +148,7 @@ final class PublishedPorts implements Closeable {
     }
     List<String> addresses = new ArrayList<>(HostAddresses.within(scope, own));
     if (addresses.remove("::")) {
-      // In Java, a socket for all IPv6 addresses takes those of IPv4 too.
+      // In Java, a socket on :: also covers IPv4, so each IPv6 address is bound separately.
       addresses.addAll(texts(new PublishScope(List.of(PublishScope.ALL6)), own));
     }
     return addresses;
@@ -162,7 +162,7 @@ final class PublishedPorts implements Closeable {
         .toList();
   }
 
-  /** The host's addresses, without those at which this node answers names and other nodes. */
+  /** The host's addresses, except those of Skep's own devices and name server. */
   private static List<InetAddress> addresses() {
     return HostAddresses.of(
             device -> !OverlayNames.isOverlay(device) && !device.matches("vxm|skep.*"))
@@ -172,7 +172,7 @@ final class PublishedPorts implements Closeable {
         .toList();
   }
 
-  /** An IPv6 address is not, while the kernel checks that no other host has it. */
+  /** An IPv6 address cannot be bound during duplicate address detection. */
   private static boolean isUsable(InetAddress address) {
     try {
       new DatagramSocket(0, address).close();
@@ -182,17 +182,16 @@ final class PublishedPorts implements Closeable {
     }
   }
 
-  /** Whether the port belongs to the routing mesh on this node. */
+  /** Whether the routing mesh owns the port on this node. */
   boolean has(PublishedPort port) {
     return wanted.contains(port) && !taken.contains(port);
   }
 
-  /** The published ports that other programs keep. */
   Set<PublishedPort> taken() {
     return taken;
   }
 
-  /** Names the published ports that other programs keep, as in {@code 8080/tcp}. Thread-safe. */
+  /** The published ports that other programs occupy, as in {@code 8080/tcp}. Thread-safe. */
   List<String> heldByOthers() {
     return taken.stream()
         .filter(port -> port.number() != PublishedPort.NAMES || !port.equals(port.atLocalhost()))

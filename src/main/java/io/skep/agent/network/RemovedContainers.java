@@ -10,9 +10,9 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * Finds the plain containers of this node that still have an address in a network but do not exist
- * any more. A container gets its address before it is created, so one that was never seen counts as
- * removed only after some time.
+ * Finds this node's plain containers (those that are not tasks) that still have an overlay address
+ * but no longer exist. A container gets its address before it is created, so one that was never
+ * seen counts as removed only after a timeout.
  */
 final class RemovedContainers {
   private static final long PATIENCE = Duration.ofSeconds(30).toNanos();
@@ -25,19 +25,14 @@ final class RemovedContainers {
     this.self = self;
   }
 
-  /** The containers of this node that have an address. */
+  /** Returns this node's plain containers that have an address in the managers' state. */
   List<TaskEndpoint> known(NetworkState state) {
     return state.tasks().values().stream()
         .filter(task -> task.service().isEmpty() && task.node().equals(self))
         .toList();
   }
 
-  /**
-   * Returns those that are gone.
-   *
-   * @param present the ids and keys of all containers on the engine
-   * @param nanos the present time
-   */
+  /** Returns the known containers that are not among the engine's current ones. */
   List<TaskEndpoint> among(List<TaskEndpoint> known, Set<String> present, long nanos) {
     List<TaskEndpoint> gone = new ArrayList<>();
     for (TaskEndpoint each : known) {

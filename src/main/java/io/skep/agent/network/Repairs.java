@@ -11,33 +11,32 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
- * Notes how the kernel's settings differ from the wanted ones while they are changed. A change that
- * fails keeps no other from being tried.
+ * Applies changes to the kernel's network settings, and collects the differences that they fix and
+ * their errors. A failed change does not keep the others from being tried.
  */
 final class Repairs {
-  /** What a script says if a container has just ended. */
+  /** How the error begins if a container has just stopped, which is not a failure. */
   private static final String ENDED = "nsenter: cannot open";
 
   private final List<String> differences = new ArrayList<>();
   private final List<String> errors = new ArrayList<>();
 
-  /** A change of the kernel's settings. */
   interface Change {
     void make() throws IOException;
   }
 
-  /** Removes a difference, which is named for people. */
+  /** Records a difference, described for the log, and applies the change that fixes it. */
   void differs(String what, Change change) {
     differs(what);
     attempt(what, change);
   }
 
-  /** Notes a difference that is removed in another way. */
+  /** Records a difference that the caller fixes itself. */
   void differs(String what) {
     differences.add(what);
   }
 
-  /** Makes a change that is nobody's fault. */
+  /** Applies a routine change, which is not recorded as a difference. */
   void attempt(String what, Change change) {
     try {
       change.make();
@@ -50,7 +49,7 @@ final class Repairs {
     errors.add(error);
   }
 
-  /** Runs the commands of programs, in one script. */
+  /** Runs shell commands as one script. */
   void run(List<Correction> corrections) throws InterruptedException {
     if (corrections.isEmpty()) {
       return;
@@ -70,11 +69,7 @@ final class Repairs {
         .forEach(this::failed);
   }
 
-  /**
-   * Adds the entries that are missing.
-   *
-   * @return those to {@link #remove}, which may wait until nothing uses them
-   */
+  /** Adds the missing entries, and returns the obsolete ones for a later {@link #remove}. */
   List<TableEntry> add(
       Netlink kernel,
       String what,
@@ -116,7 +111,7 @@ final class Repairs {
     return List.copyOf(differences);
   }
 
-  /** What has failed, one a line; empty if nothing has. */
+  /** The errors, one per line; empty if there are none. */
   String errors() {
     return String.join("\n", errors);
   }

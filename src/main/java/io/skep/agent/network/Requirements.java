@@ -11,7 +11,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 
-/** Checks whether this process can change the kernel's network settings. */
+/** Checks that this process has the tools, capabilities and kernel for the swarm's networks. */
 public final class Requirements {
   private static final List<String> TOOLS = List.of("nft", "iptables", "nsenter", "unshare");
 
@@ -28,7 +28,7 @@ public final class Requirements {
           "CAP_SYS_ADMIN",
           21);
 
-  /** Rules with the youngest features that a node uses; they are checked and not applied. */
+  /** Rules with the newest nftables features that Skep uses. They are checked but not applied. */
   private static final String PROBE =
       """
       nft -c -f - <<'END'
@@ -41,12 +41,12 @@ public final class Requirements {
       END
       """;
 
-  /** Whether the kernel has accepted the probe, which it then does until the next boot. */
+  /** Caches a success, as the kernel's features do not change until the next boot. */
   private static volatile boolean hasPassed;
 
   private Requirements() {}
 
-  /** Names what a node with this engine lacks; empty if it lacks nothing. */
+  /** Describes what a node with this engine is missing; empty if it meets all requirements. */
   static Optional<String> missing(NetworkEngine engine) {
     try {
       return engine.isLocal()
@@ -58,7 +58,7 @@ public final class Requirements {
     }
   }
 
-  /** Names what is missing; empty if nothing is. */
+  /** Describes what this host is missing; empty if it meets all requirements. */
   public static Optional<String> missing() throws InterruptedException {
     List<String> missing = new ArrayList<>();
     for (String tool : TOOLS) {
@@ -96,7 +96,7 @@ public final class Requirements {
     return false;
   }
 
-  /** Whether a process can get the right to change its network settings. */
+  /** Whether CAP_NET_ADMIN is in the bounding set of a process. */
   static boolean mayChangeNetwork(long pid) {
     return (capabilities(Long.toString(pid), "CapBnd:") >> NET_ADMIN & 1) != 0;
   }

@@ -17,7 +17,10 @@ import java.nio.ByteOrder;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Gets the host's IPv6 routes back at once; routers advertise them only every few minutes. */
+/**
+ * Sends IPv6 router solicitations, so that the host gets its lost routes back immediately; routers
+ * advertise them unasked only every few minutes.
+ */
 final class RouterSolicitations {
   private static final Logger LOG = LoggerFactory.getLogger(RouterSolicitations.class);
   private static final ValueLayout.OfInt INT = ValueLayout.JAVA_INT;
@@ -29,7 +32,7 @@ final class RouterSolicitations {
   private static final MethodHandle SEND =
       function("sendto", LONG, INT, POINTER, LONG, INT, POINTER, INT);
 
-  // Constants of the kernel's interface.
+  // From sys/socket.h, netinet/in.h and netinet/icmp6.h.
   private static final int FAMILY = 10;
   private static final int RAW = 3 | 0x80000;
   private static final int ICMPV6 = 58;
@@ -39,7 +42,7 @@ final class RouterSolicitations {
 
   private RouterSolicitations() {}
 
-  /** Lets the uplinks listen to routers again, and asks these. */
+  /** Makes the uplinks accept router advertisements again, and solicits one on each. */
   static void regain() {
     try {
       Links host = Links.read(0);
@@ -62,7 +65,7 @@ final class RouterSolicitations {
       if (socket < 0) {
         return false;
       }
-      // Routers accept it only with the highest hop limit. The kernel adds the checksum.
+      // Routers require a hop limit of 255. The kernel adds the checksum.
       MemorySegment hops = arena.allocateFrom(INT, 255);
       MemorySegment message =
           arena.allocateFrom(ValueLayout.JAVA_BYTE, new byte[] {(byte) 133, 0, 0, 0, 0, 0, 0, 0});

@@ -14,14 +14,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Tells whether somebody has changed the nftables rules of a network namespace. The kernel counts
- * their changes, so this needs no process and no look at the rules, of which there may be
- * thousands.
+ * Reads the nftables generation of network namespaces, a counter that the kernel increments on
+ * every change. That detects changes without starting a process or listing thousands of rules.
  */
 final class RuleChanges {
   private static final Logger LOG = LoggerFactory.getLogger(RuleChanges.class);
 
-  // Constants of the kernel's interface.
+  // From linux/netfilter/nfnetlink.h and nf_tables.h.
   private static final int GET_COUNT = 10 << 8 | 16;
   private static final int GET_TABLES = 10 << 8 | 1;
   private static final int COUNT = 1;
@@ -30,11 +29,7 @@ final class RuleChanges {
 
   private RuleChanges() {}
 
-  /**
-   * Returns the number of changes so far in each namespace.
-   *
-   * @param pids a process in each; 0 for this thread's own. Those that have ended are left out
-   */
+  /** Returns the generations by PID, where 0 is this thread. Omits processes that have ended. */
   static Map<Long, Long> counts(Collection<Long> pids) {
     Map<Long, Long> counts = new TreeMap<>();
     NetlinkRequest request = new NetlinkRequest().message(GET_COUNT, 0, new byte[HEADER]);
@@ -51,7 +46,7 @@ final class RuleChanges {
     return counts;
   }
 
-  /** The names of the tables in this thread's namespace. */
+  /** Returns the names of the nftables tables in this thread's namespace. */
   static List<String> tables() throws IOException {
     try (Netlink kernel = Netlink.open(0, Netlink.NETFILTER)) {
       return kernel.list(

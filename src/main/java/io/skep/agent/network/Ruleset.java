@@ -10,13 +10,13 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The content of an nftables table, and the commands for {@code nft -f} that make it so.
+ * The content of an nftables table, and the {@code nft -f} scripts that create or update it.
  *
  * @param table its family and name
  * @param declared the declarations of its sets and maps, without elements
- * @param hooks its base chains, which never change
+ * @param hooks the text of its base chains; a change in them rewrites the whole table
  * @param chains the rules of its other chains, by name
- * @param elements the elements of each set or map; the value is empty in a set
+ * @param elements the elements of each set or map; in a set, the values are empty
  */
 record Ruleset(
     String table,
@@ -25,13 +25,11 @@ record Ruleset(
     SortedMap<String, List<String>> chains,
     SortedMap<String, Map<String, String>> elements) {
 
-  /** The elements of a set without any. */
   static final Map<String, String> EMPTY = Map.of();
 
   /** A table that does not exist. */
   static final Ruleset NONE = new Builder().build("", "", "");
 
-  /** Collects the changing parts of a table. */
   static final class Builder {
     private final SortedMap<String, List<String>> chains = new TreeMap<>();
     private final SortedMap<String, Map<String, String>> elements = new TreeMap<>();
@@ -62,14 +60,14 @@ record Ruleset(
     }
   }
 
-  /** Returns the table with one more chain, and with other base chains. */
+  /** Returns a copy with one more chain, and with other base chains. */
   Ruleset with(String chain, List<String> rules, String otherHooks) {
     SortedMap<String, List<String>> all = new TreeMap<>(chains);
     all.put(chain, rules);
     return new Ruleset(table, declared, otherHooks, all, elements);
   }
 
-  /** Returns commands that replace the whole table in one step. */
+  /** Returns a script that atomically replaces the whole table. */
   String whole() {
     StringBuilder text = new StringBuilder();
     text.append("table ").append(table).append("\ndelete table ").append(table).append('\n');
@@ -85,7 +83,7 @@ record Ruleset(
     return text.toString();
   }
 
-  /** Returns commands that change the table, in one step, from what it was; empty if equal. */
+  /** Returns a script that atomically updates the table from an older state; empty if equal. */
   String changesFrom(Ruleset before) {
     if (!before.declared.equals(declared) || !before.hooks.equals(hooks)) {
       return whole();
@@ -114,7 +112,7 @@ record Ruleset(
     return List.copyOf(all.keySet());
   }
 
-  /** Returns the elements that others lack, or have with another value. */
+  /** Returns the elements that the second map does not have, or has with another value. */
   static Map<String, String> without(Map<String, String> all, Map<String, String> equal) {
     Map<String, String> rest = new TreeMap<>();
     all.forEach(

@@ -11,11 +11,14 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** Writes the chains of the {@link Shortcuts}. Every frame meets one, so they are short. */
+/**
+ * Writes the netdev chains of {@link Shortcuts}, which forward overlay frames past the host's
+ * firewall. Every frame passes one, so they are short. Words in capitals are placeholders.
+ */
 final class ShortcutRules {
   /**
-   * Looks for the early ports at the places of the destination port and of the identifier of a
-   * ping. The kernel has a fast way to compare four bytes under a mask.
+   * A cheap prefilter for {@link VirtualIps#EARLY_PORTS} at the offsets of the destination port and
+   * of the ping ID. The kernel has a fast path for comparing four bytes under a mask.
    */
   private static final String MAYBE_EARLY =
       """
@@ -23,7 +26,7 @@ final class ShortcutRules {
       @th,32,32 & 0xfc000000 == 0xf0000000 jump early_BRIDGE
       """;
 
-  /** Replies to what {@link VirtualIps#ofGateways} has translated return through the gateway. */
+  /** Sends replies back through the gateway if {@link VirtualIps#ofGateways} did their DNAT. */
   private static final String EARLY =
       """
       chain early_BRIDGE {
@@ -34,8 +37,9 @@ final class ShortcutRules {
       """;
 
   /**
-   * The senders of the last moment, on this node and on others. Frames between them need no bridge.
-   * The kernel fills these, so they hold for a container that restarts while no daemon runs.
+   * The MAC addresses that have just sent frames, on this node (here) and on others (there). Frames
+   * between them skip the bridge. The kernel fills these sets, so they stay correct for a container
+   * that restarts while no daemon runs.
    */
   private static final String SENDERS =
       """
@@ -46,19 +50,19 @@ final class ShortcutRules {
   private static final String OUTWARD =
       "ether daddr @there_BRIDGE add @here_BRIDGE { ether saddr : iif } fwd to \"VXLAN\"\n";
 
-  /** The gateways of all nodes have one address. */
+  /** Does not learn the gateway's MAC address, which is the same on all nodes. */
   private static final String INWARD =
       """
       ether saddr != GATEWAY add @there_BRIDGE { ether saddr }
       fwd to ether daddr map @here_BRIDGE
       """;
 
-  /** The bridge learns where containers are from their ARP, and from their multicast. */
+  /** Skips ARP, from which (and from multicast) the bridge learns where containers are. */
   private static final String FORWARD = "meta protocol != arp fwd to \"BRIDGE\"\n";
 
   private ShortcutRules() {}
 
-  /** Returns only the chains that keep frames from the host. A new bridge gives another text. */
+  /** Returns the chains that keep frames from the host itself. A re-created bridge changes them. */
   static String guards(Gateways gateways, Links host) {
     return gateways.networks().stream()
         .flatMap(network -> host.named(OverlayNames.bridge(network.vxlan())).stream())
@@ -69,11 +73,7 @@ final class ShortcutRules {
         .collect(Collectors.joining());
   }
 
-  /**
-   * Returns all chains.
-   *
-   * @param addresses those of the containers on this node, by network
-   */
+  /** Returns all chains, given the addresses of this node's containers by network ID. */
   static String all(Gateways gateways, Map<String, Set<String>> addresses, Links host) {
     StringBuilder text = new StringBuilder(guards(gateways, host));
     for (OverlayNetwork network : gateways.networks()) {
@@ -94,7 +94,7 @@ final class ShortcutRules {
   private static String chains(OverlayNetwork network, Set<String> here, List<Link> ports) {
     StringBuilder text = new StringBuilder("chain gateway_BRIDGE {\n");
     for (IpamPool pool : network.pools()) {
-      // Only the first fragment has a port, and the gateway would wait for the others.
+      // Skips fragments: only the first has a port, and the gateway would wait for the others.
       text.append(pool.ofIpv4() ? "ip frag-off & 0x3fff == 0 ip" : "exthdr frag missing ip6");
       text.append(" daddr %s ether daddr set %s\n".formatted(pool.subnet(), Gateways.mac(network)));
     }
@@ -113,8 +113,7 @@ final class ShortcutRules {
       OverlayNetwork network, Set<String> here, String port, List<Link> ports) {
     String device = OverlayNames.device(network.vxlan());
     if (port.equals(device)) {
-      // A frame for another node must not leave again: two with old entries would pass it to and
-      // fro.
+      // Only frames for local MACs: two nodes with stale entries would bounce others forever.
       String local =
           Stream.concat(Stream.of(Gateways.mac(network)), here.stream().map(OverlayNames::mac))
               .collect(Collectors.joining(", ", "ether daddr { ", " } "));

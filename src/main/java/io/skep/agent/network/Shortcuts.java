@@ -9,50 +9,51 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Takes the packets of overlay networks past the host's firewall. The engine makes every bridge
- * show the frames that arrive at its ports to that firewall, which slows them. Frames that are sent
- * through the bridge's own device are not shown, so a rule on each port puts them there, or
- * straight to the port that has just been heard from their receiver. A port without a rule, as that
- * of a container that has just started, works all the same.
+ * Maintains the nftables "shortcuts" that forward overlay frames past the host's firewall.
  *
- * <p>The same table drops whatever a bridge would hand to the host itself. Not thread-safe.
+ * <p>The engine makes bridges pass the frames that arrive at their ports through iptables, which is
+ * slow. Frames sent through the bridge's own device skip that, so a rule on each port forwards
+ * frames to that device, or straight to the port where their receiver was just seen. A port without
+ * a rule, such as that of a new container, still works.
+ *
+ * <p>The same table has guard chains, which drop whatever a bridge would deliver to the host
+ * itself. Not thread-safe.
  */
 final class Shortcuts {
   private static final Logger LOG = LoggerFactory.getLogger(Shortcuts.class);
 
   private static final String TABLE = "table netdev skep_overlays";
 
-  /** Without the elements of sets, which change with the traffic. */
+  /** Omits the elements of sets, which change with the traffic. */
   private static final String LIST = "nft --terse list " + TABLE;
 
-  /** A port may vanish between the look at the bridges and the rules for them. */
+  /** A port may vanish between listing the bridges and writing their rules. */
   private static final int TRIES = 3;
 
   private final Shell shell = new Shell();
 
-  /** The table as it was written; null at first, as an earlier run may have left any. */
+  /** The chains last requested; null at first, as an earlier daemon may have left any. */
   private @Nullable String written;
 
-  /** The chains that the kernel has taken last: only the guards if it refuses the others. */
+  /** The chains that the kernel last accepted: only the guards if it rejected the others. */
   private String held = "";
 
-  /** The same as {@code nft} lists it; empty until somebody else has changed rules. */
+  /** The accepted chains as {@code nft} lists them; empty until a comparison is needed. */
   private String listed = "";
 
   private boolean suspect;
   private boolean warned;
 
-  /** Somebody else has changed rules of this host, perhaps these. */
+  /** Records that somebody else has changed nftables rules on this host, perhaps these. */
   void suspect() {
     suspect = true;
   }
 
   /**
-   * Makes the kernel hold the rules for the present ports.
+   * Writes the rules for the current ports, and returns whether somebody else had changed them.
    *
-   * @param addresses those of the containers on this node, by network
-   * @param read whether to look for changes of others
-   * @return whether somebody else had changed them
+   * @param addresses the addresses of this node's containers, by network ID
+   * @param read whether to check for changes by others
    */
   boolean align(Gateways gateways, Map<String, Set<String>> addresses, boolean read)
       throws IOException, InterruptedException {
@@ -78,7 +79,7 @@ final class Shortcuts {
     return changed;
   }
 
-  /** Most tables are replaced before anybody asks, so the listing to compare with is made here. */
+  /** Creates the reference listing lazily, as most tables are replaced before any comparison. */
   private boolean isChanged() throws InterruptedException {
     String present = shell.run(LIST).text();
     if (listed.isEmpty() && write(held).isEmpty()) {
@@ -91,7 +92,7 @@ final class Shortcuts {
     return gateways.networks().isEmpty() ? Links.NONE : Links.read(0);
   }
 
-  /** Replaces the table in one step, and returns the errors. */
+  /** Atomically replaces the table, and returns the errors. */
   private String write(String chains) throws InterruptedException {
     String table = chains.isEmpty() ? "" : TABLE + " {\n" + chains + "}\n";
     String errors =

@@ -16,9 +16,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 
 /**
- * Makes the kernel forget connections in containers, behind the rounds. To list those of one
- * namespace it walks the table of all, which takes milliseconds for each container. No new
- * connection has to wait for that, and what ends in the meantime shares the next walk. Thread-safe.
+ * Flushes stale conntrack entries in containers on a background thread. To list one namespace's
+ * entries the kernel walks the table of all, which takes milliseconds per container. So nothing
+ * waits for that, and requests that queue up in the meantime share one walk. Thread-safe.
  */
 final class StaleConnections {
   private static final Executor WALKER =
@@ -27,7 +27,7 @@ final class StaleConnections {
 
   private final Map<Long, List<Map<InetAddress, Ending>>> waiting = new HashMap<>();
 
-  /** Forgets connections beside a process soon. */
+  /** Schedules a flush, by server address, in the network namespace of a process. */
   synchronized void add(long pid, Map<InetAddress, Ending> ending) {
     if (ending.isEmpty()) {
       return;
@@ -38,7 +38,7 @@ final class StaleConnections {
     waiting.computeIfAbsent(pid, key -> new ArrayList<>()).add(ending);
   }
 
-  /** Forgets the chosen connections beside a process after this time. */
+  /** Flushes the matching entries in the network namespace of a process after a delay. */
   static void forgetAfter(Duration delay, long pid, Predicate<Connection> chosen) {
     CompletableFuture.delayedExecutor(delay.toMillis(), TimeUnit.MILLISECONDS, WALKER)
         .execute(() -> TrackedConnections.forget(pid, chosen));

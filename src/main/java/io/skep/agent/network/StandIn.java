@@ -21,32 +21,32 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps names answered and tasks watched while the daemon does not run. A shell waits for the end
- * of the daemon, however it ends, and becomes a {@link StandInNameServer} then. The next daemon
- * takes over from it. Thread-safe.
+ * Prepares the stand-in: a small process that serves DNS and watches this node's tasks while the
+ * daemon is down. This class writes the files that it needs, and starts a shell that waits for the
+ * daemon to exit and then runs {@link StandInNameServer}. The next daemon stops it. Thread-safe.
  */
 final class StandIn {
   private static final Logger LOG = LoggerFactory.getLogger(StandIn.class);
 
-  /** What the stand-in will answer. */
+  /** The DNS records that the stand-in serves. */
   static final Path RECORDS = Path.of("/run/skep-names.json");
 
-  /** The system property that says that the daemon was of a release with a {@link StandInState}. */
+  /** The system property that says that the daemon's release writes a {@link StandInState}. */
   static final String WATCHES = "standin.watches";
 
   private static final Path PID = Path.of("/run/skep-names.pid");
   private static final long PATIENCE_SECONDS = 3;
 
-  /** How many times as long as it took to write the names, until they are written again. */
+  /** After writing a file, waits this many times as long as that took before rewriting it. */
   private static final int REST = 20;
 
-  /** Ends when the daemon closes its end of the pipe. Earlier releases need its process id. */
+  /** Waits until the daemon's end of the pipe closes. Older releases need the PID file. */
   private static final String WAIT = "cat >/dev/null; echo $$ > " + PID + "; exec \"$@\"";
 
-  /** One for the whole process, in which a node's networks start anew when its role changes. */
+  /** Static, because a node's networks are restarted within the process when its role changes. */
   private static @Nullable Process waiting;
 
-  /** What answers in this process from the end of one role until the next takes over. */
+  /** The name servers that keep answering in this process during a change of role. */
   private static final Set<Closeable> LINGERING = ConcurrentHashMap.newKeySet();
 
   private @Nullable NameRecords written;
@@ -58,17 +58,13 @@ final class StandIn {
   private int port;
   private boolean ended;
 
-  /** Prepares it to watch these processes of tasks. */
+  /** Sets the task processes that the stand-in will watch, by task ID. */
   synchronized void watch(Map<String, Seen> current) {
     processes = current;
     writeProcesses();
   }
 
-  /**
-   * Prepares it to answer probes.
-   *
-   * @param address the one at which others ask this host; empty for any
-   */
+  /** Sets where the stand-in will answer other nodes' probes. An empty address means any. */
   synchronized void answerAt(String address, int overlayPort) {
     if (port != overlayPort || !local.equals(address)) {
       port = overlayPort;
@@ -93,7 +89,7 @@ final class StandIn {
     }
   }
 
-  /** Prepares it to change the rules that the daemon has now; rests like {@link #prepare}. */
+  /** Saves the state from which the stand-in updates the rules. Throttled like {@link #prepare}. */
   synchronized void keep(Supplier<StandInState> current) {
     long now = System.nanoTime();
     if (ended || (state != null && now - nextState <= 0)) {
@@ -113,9 +109,8 @@ final class StandIn {
   }
 
   /**
-   * Prepares it to answer what the daemon answers now. Large swarms have news many times a second,
-   * and many names, so not all of them are written; the round that follows a second later writes
-   * the last.
+   * Saves the DNS records for the stand-in. Throttled, because large swarms have many names and
+   * change many times a second; a later call writes the final state.
    */
   synchronized void prepare(Supplier<NameRecords> current) {
     try {
@@ -154,12 +149,12 @@ final class StandIn {
     }
   }
 
-  /** The command of this JVM, with the stand-in's class and less memory. */
+  /** Returns the stand-in's command line: this JVM with another main class and less memory. */
   private static List<String> nameServer() throws IOException {
     List<String> own = Arrays.asList(Files.readString(Path.of("/proc/self/cmdline")).split("\0"));
     List<String> command = new ArrayList<>();
     command.add(ProcessHandle.current().info().command().orElse("java"));
-    // The start-up cache fits only with the same layout of objects.
+    // The class data archive works only with the same object header layout.
     own.stream()
         .filter(option -> option.matches("-XX:(SharedArchiveFile=.*|[+]UseCompactObjectHeaders)"))
         .forEach(command::add);
@@ -171,19 +166,19 @@ final class StandIn {
     return command;
   }
 
-  /** Lets a name server go on with what it knows, until {@link #relieve} or the process's end. */
+  /** Keeps a name server running with its current records until {@link #relieve} or exit. */
   static void linger(Closeable names) {
     LINGERING.add(names);
   }
 
-  /** Ends all that stood in, as this node answers now. Release 0.2.0 left several processes. */
+  /** Stops all stand-ins, once this daemon serves DNS itself. Release 0.2.0 could leave several. */
   static void relieve() throws InterruptedException, IOException {
     for (Closeable names : List.copyOf(LINGERING)) {
       LINGERING.remove(names);
       names.close();
     }
     for (ProcessHandle process : ProcessHandle.allProcesses().filter(StandIn::isLeft).toList()) {
-      // A JVM that ends in order keeps its sockets for a while, and would swallow questions.
+      // On a graceful shutdown the JVM would keep its sockets for a while, and swallow queries.
       process.destroyForcibly();
       try {
         process.onExit().get(PATIENCE_SECONDS, TimeUnit.SECONDS);
@@ -194,7 +189,7 @@ final class StandIn {
     ProbeResponder.removeTable();
   }
 
-  /** Whether this is a stand-in for the same network of the host, and not that of this daemon. */
+  /** Whether a process is the stand-in of an earlier daemon in the same network namespace. */
   private static boolean isLeft(ProcessHandle process) {
     Path proc = Path.of("/proc/" + process.pid());
     try {
@@ -207,7 +202,7 @@ final class StandIn {
     }
   }
 
-  /** There are no names to answer any more. */
+  /** Deletes the DNS records, when the node has no names to serve any more. */
   synchronized void forgetNames() {
     written = null;
     if (processes.isEmpty()) {
@@ -221,7 +216,7 @@ final class StandIn {
     }
   }
 
-  /** Gives it up for good, as the node leaves the swarm. */
+  /** Disables the stand-in permanently, when the node leaves the swarm. */
   synchronized void dismiss() {
     ended = true;
     processes = Map.of();

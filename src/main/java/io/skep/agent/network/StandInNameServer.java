@@ -17,9 +17,9 @@ import java.util.function.Consumer;
 import org.slf4j.LoggerFactory;
 
 /**
- * Answers the names that a daemon knew when it ended, and follows its {@link WatchedTasks}, until
- * the next daemon takes over. Ends by itself when the host has no overlay network any more, and
- * none of those containers.
+ * The main class of the stand-in, the process that runs while the daemon is down. Serves the DNS
+ * records that the daemon left, and watches its {@link WatchedTasks}, until the next daemon stops
+ * it. Exits on its own once the host has no overlay networks and none of those containers.
  */
 public final class StandInNameServer {
   private static final long LOOK_MILLIS = 10_000;
@@ -27,7 +27,6 @@ public final class StandInNameServer {
 
   private StandInNameServer() {}
 
-  /** Runs it; takes no arguments. */
   public static void main(String[] arguments) throws IOException, InterruptedException {
     CompletableFuture<Optional<WatchedTasks>> tasks =
         CompletableFuture.supplyAsync(
@@ -74,7 +73,7 @@ public final class StandInNameServer {
     }
   }
 
-  /** Names are answered even if probes are not. */
+  /** Only logs a failure, so that DNS is served even if probes cannot be answered. */
   private static Optional<WatchedTasks> answerProbes() {
     try {
       return Boolean.getBoolean(StandIn.WATCHES)

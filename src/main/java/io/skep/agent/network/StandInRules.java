@@ -12,8 +12,8 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * Takes {@link Losses} out of this host's published ports and virtual IPs while its daemon is away.
- * It changes only tables, and only after a loss. Not thread-safe.
+ * Removes failed tasks and nodes from this host's published ports and virtual IPs while the daemon
+ * is down. Changes only nftables tables, and only after a failure. Not thread-safe.
  */
 final class StandInRules {
   private final StandInState left;
@@ -22,10 +22,10 @@ final class StandInRules {
   private NetworkState written;
 
   /**
-   * Begins with the rules of a daemon.
+   * Starts from the rules that the daemon left.
    *
-   * @param state the one that these rules are for
-   * @param names the rules for the questions of each container, by its first process
+   * @param state the state that those rules reflect
+   * @param names the rules that redirect each container's DNS queries, by PID
    */
   StandInRules(StandInState left, NetworkState state, Map<Long, List<String>> names) {
     this.left = left;
@@ -36,7 +36,7 @@ final class StandInRules {
   /**
    * Replaces the tables that differ in this state.
    *
-   * @throws IOException with the words of {@code nft} if the host's table could not be written
+   * @throws IOException with the error of {@code nft} if the host's table could not be written
    */
   void write(NetworkState state) throws IOException, InterruptedException {
     Peer self = state.nodes().get(left.self());
@@ -65,7 +65,7 @@ final class StandInRules {
         inside.append(script);
       }
     }
-    var _ = new Shell().run(inside.toString()); // A container may end at any moment.
+    var _ = new Shell().run(inside.toString()); // Errors are ignored: containers may exit.
     Connections earlier = Connections.NONE.next(before, left.containers());
     earlier.next(after, left.containers()).forgetSince(earlier, namespaces, stale);
     written = state;
@@ -84,7 +84,7 @@ final class StandInRules {
         .tables();
   }
 
-  /** The id of an ended process may be that of any other by now, whose rules must stay. */
+  /** Returns the overlay networks by PID, skipping PIDs that other processes may have reused. */
   private Map<Long, Set<String>> namespaces(NodeLayout layout) {
     ContainerProcesses processes = new ContainerProcesses();
     Map<Long, Set<String>> namespaces = new HashMap<>();

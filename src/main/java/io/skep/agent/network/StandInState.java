@@ -17,18 +17,18 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
- * What a daemon leaves to its {@link StandInWatch}. It is apart from the {@link NameRecords}, which
- * earlier releases must be able to read.
+ * The state that a daemon saves for {@link StandInWatch}, which maintains the rules while the
+ * daemon is down. Separate from {@link NameRecords}, which older releases must be able to read.
  *
- * @param self the id of this node
- * @param swarm all that the leader has told this node
- * @param takenPorts the published ports that other programs keep
+ * @param self the ID of this node
+ * @param swarm the network state that the leader has sent to this node
+ * @param takenPorts the published ports that other programs occupy
  */
 record StandInState(
     String self, NetworkUpdate swarm, List<NetworkedContainer> containers, Set<String> takenPorts) {
   private static final Path FILE = Path.of("/run/skep-networks.json");
 
-  /** Across an upgrade or a way back, writer and reader are of different releases. */
+  /** Ignores unknown fields: after an upgrade or downgrade, another release reads the file. */
   private static final ObjectMapper JSON =
       JsonMapper.builder().disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES).build();
 
@@ -62,7 +62,7 @@ record StandInState(
     return port.number() + "/" + port.protocol() + " " + port.scope().blocks();
   }
 
-  /** Whether no other program on this node uses a port. */
+  /** Whether a port is not used by another program on this node. */
   boolean mayTake(PublishedPort port) {
     return !takenPorts.contains(name(port));
   }
@@ -75,7 +75,7 @@ record StandInState(
     return JSON.readValue(FILE.toFile(), StandInState.class);
   }
 
-  /** Replaces a file in one step, without a sync: it is of no use after a restart of the host. */
+  /** Atomically replaces a file. Does not sync, because the file is useless after a reboot. */
   static void replace(Path file, String content) throws IOException {
     try (AtomicFile next = AtomicFile.open(file, AtomicFile.PRIVATE)) {
       next.out().write(content.getBytes(StandardCharsets.UTF_8));

@@ -9,17 +9,17 @@ import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Keeps the connections and names of a host without a daemon away from ended tasks. */
+/** While the daemon is down, detects ended tasks and removes them from the host's rules and DNS. */
 final class StandInWatch {
   private static final Logger LOG = LoggerFactory.getLogger(StandInWatch.class);
 
   private StandInWatch() {}
 
   /**
-   * Starts to watch, until this process ends.
+   * Watches on a background thread until this process exits.
    *
-   * @param nameRules the rules for the questions of each container, by its first process
-   * @param names is given the endpoints after each loss
+   * @param nameRules the rules that redirect each container's DNS queries, by PID
+   * @param names receives the new endpoints whenever the detected failures change
    */
   static void start(
       WatchedTasks tasks, Map<Long, List<String>> nameRules, Consumer<Endpoints> names) {

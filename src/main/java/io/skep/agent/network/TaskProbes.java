@@ -36,9 +36,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Tries the ways that real traffic takes: from a task to one in the same network, and from a client
- * through the routing mesh to a task. The sockets are in the network namespaces of running
- * containers, whose programs notice nothing.
+ * Probes the paths that real traffic takes: between containers in an overlay network, and from a
+ * client through the routing mesh to a task. The sockets are opened in the network namespaces of
+ * running containers, whose programs notice nothing.
  */
 final class TaskProbes implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(TaskProbes.class);
@@ -51,7 +51,7 @@ final class TaskProbes implements AutoCloseable {
   private final List<Arrival> arrivals = new ArrayList<>();
   private final Set<NetworkedContainer> used = new HashSet<>();
 
-  /** The container that sends the probes of each network. */
+  /** The container that sends the probes in each network, by network ID. */
   private final Map<String, NetworkedContainer> clients = new HashMap<>();
 
   private @Nullable MeshClient outside;
@@ -61,9 +61,9 @@ final class TaskProbes implements AutoCloseable {
     this.state = state;
   }
 
-  /** Begins to answer in these containers, and returns where. */
+  /** Starts echo servers in some of these containers, and returns their endpoints. */
   List<TaskEnd> open(List<NetworkedContainer> running) throws IOException, InterruptedException {
-    // A container that may have a firewall of its own is taken only if there is no other.
+    // A container with CAP_NET_ADMIN may have its own firewall, so it is a last resort.
     Map<Boolean, List<NetworkedContainer>> byRights =
         running.stream()
             .filter(container -> isReady(container, state))
@@ -109,9 +109,7 @@ final class TaskProbes implements AutoCloseable {
     }
   }
 
-  /**
-   * One task of a service stands for all on this node, and its first port for all of a protocol.
-   */
+  /** Listens behind only the first published port of each protocol, in one task per service. */
   private void behindMesh(NetworkedContainer container) {
     TaskEndpoint task = state.tasks().get(container.task());
     ServiceEndpoint service = task == null ? null : state.services().get(task.service());
@@ -143,7 +141,7 @@ final class TaskProbes implements AutoCloseable {
     }
   }
 
-  /** Returns the port; empty if the container has ended, or has a network stack of its own. */
+  /** Returns the port; empty at the limit, or if the container has ended or has its own stack. */
   private OptionalInt listen(NetworkedContainer container, String protocol, String address) {
     if (ends.size() >= TaskEnd.MOST_PER_NODE) {
       return OptionalInt.empty();
@@ -161,7 +159,7 @@ final class TaskProbes implements AutoCloseable {
     }
   }
 
-  /** Begins to try the ways to these, all at the same time. */
+  /** Starts probing all targets concurrently. A result is empty if the probe succeeded. */
   List<CompletableFuture<Optional<TaskEnd.Lost>>> probe(List<TaskEnd> targets) {
     PacketSizes sizes = state.sizes();
     return targets.stream()
@@ -205,7 +203,7 @@ final class TaskProbes implements AutoCloseable {
         : Optional.of(new TaskEnd.Lost(end, client, outcome == Echoes.Outcome.SMALL));
   }
 
-  /** The names of those that have taken part and have stopped since, or are about to. */
+  /** Returns the names of the probed containers that have stopped since, or are stopping. */
   List<String> ended(NetworkState now) {
     return used.stream()
         .filter(container -> !isReady(container, now))

@@ -12,14 +12,13 @@ import java.util.function.Predicate;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Removes connections from the kernel's table, so that their next packets are routed anew. */
+/** Deletes conntrack entries, so that the next packets of those connections are routed afresh. */
 final class TrackedConnections {
-  /** The number of this protocol. */
   static final int UDP = 17;
 
   private static final Logger LOG = LoggerFactory.getLogger(TrackedConnections.class);
 
-  // Constants of the kernel's interface.
+  // From linux/netfilter/nfnetlink.h, nfnetlink_conntrack.h and nf_conntrack_common.h.
   private static final int GET = 1 << 8 | 1;
   private static final int DELETE = 1 << 8 | 2;
   private static final int GET_COUNT = 1 << 8 | 5;
@@ -42,12 +41,12 @@ final class TrackedConnections {
   private TrackedConnections() {}
 
   /**
-   * A connection.
+   * A conntrack entry.
    *
-   * @param server from where replies are expected
-   * @param serverPort from which they are expected
-   * @param port to which its client has sent it
-   * @param translated whether a rule has changed an address or port of it
+   * @param server the source address of replies, which is the destination after DNAT
+   * @param serverPort the source port of replies
+   * @param port the destination port before DNAT
+   * @param translated whether NAT has changed an address or port
    */
   record Connection(
       int protocol,
@@ -57,14 +56,10 @@ final class TrackedConnections {
       boolean answered,
       boolean translated) {}
 
-  /**
-   * Removes the chosen ones.
-   *
-   * @param pid a process in the network namespace; 0 for that of this thread
-   */
+  /** Deletes the matching entries in the namespace of a process, or of this thread if pid is 0. */
   static void forget(long pid, Predicate<Connection> chosen) {
     try (Netlink kernel = Netlink.open(pid, Netlink.NETFILTER)) {
-      // To list even none, the kernel walks the table of all namespaces.
+      // Counts first, as even an empty dump walks the table of all namespaces.
       AtomicLong count = new AtomicLong(1);
       kernel.ask(
           new NetlinkRequest().message(GET_COUNT, 0, new byte[HEADER]),

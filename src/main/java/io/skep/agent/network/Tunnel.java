@@ -8,36 +8,23 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * The encrypted way to other nodes, by WireGuard. The VXLAN devices of encrypted networks send
- * their packets to addresses in this tunnel, and accept none that came another way.
+ * The desired WireGuard tunnel to the other nodes. The VXLAN devices of encrypted networks send to
+ * addresses in this tunnel, and accept no packets that arrive outside it.
  *
  * @param address this node's address in the tunnel; empty if there is no tunnel
- * @param port the UDP port of the encrypted packets on all nodes
- * @param keepAlive whether to send packets regularly, so that a NAT before this node stays open
+ * @param port the WireGuard UDP port on all nodes
+ * @param keepAlive whether to send keepalives, because this node is behind NAT
  * @param remotes the other nodes, by public key
  */
 record Tunnel(
     String address, int port, int mtu, boolean keepAlive, SortedMap<String, Remote> remotes) {
-  /** The device on each node. */
   static final String DEVICE = "skepwg";
 
-  /** No tunnel. */
   static final Tunnel NONE = new Tunnel("", 0, 0, false, new TreeMap<>());
 
-  /**
-   * Another node.
-   *
-   * @param inside its address in the tunnel
-   * @param outside where it takes encrypted packets, as {@code ADDRESS:PORT}
-   */
+  /** Another node: its address in the tunnel, and its WireGuard endpoint as {@code HOST:PORT}. */
   record Remote(String inside, String outside) {}
 
-  /**
-   * Computes the tunnel.
-   *
-   * @param vxlanPort the UDP port of overlay networks
-   * @param keepAlive whether a NAT is before this node
-   */
   static Tunnel of(Collection<Peer> nodes, Peer self, int vxlanPort, int mtu, boolean keepAlive) {
     int port = OverlayNames.tunnelPort(vxlanPort);
     SortedMap<String, Remote> remotes = new TreeMap<>();
@@ -50,16 +37,12 @@ record Tunnel(
     return new Tunnel(MeshAddresses.tunnel(self.number()), port, mtu, keepAlive, remotes);
   }
 
-  /** Whether the routing mesh is encrypted, as its network is. */
+  /** Whether the routing mesh uses the tunnel, because the ingress network is encrypted. */
   static boolean hasMesh(Collection<OverlayNetwork> networks) {
     return networks.stream().anyMatch(network -> network.ingress() && network.isEncrypted());
   }
 
-  /**
-   * Returns where a node takes the VXLAN packets of a network; empty if it cannot take them.
-   *
-   * @param encrypted whether the network is encrypted
-   */
+  /** Returns the address at which a node receives a network's VXLAN packets; empty if it cannot. */
   static String underlay(Peer peer, boolean encrypted) {
     if (!encrypted || peer.address().isEmpty()) {
       return peer.address();

@@ -15,7 +15,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
-/** Compares the kernel's WireGuard device with the wanted tunnel. */
+/** Makes the WireGuard device and its peers match the desired {@link Tunnel}. */
 final class TunnelAlignment {
 
   private final Tunnel wanted;
@@ -27,11 +27,7 @@ final class TunnelAlignment {
     this.keys = keys;
   }
 
-  /**
-   * Creates, corrects or removes the device.
-   *
-   * @param before the tunnel as it was wanted the last time
-   */
+  /** Creates, repairs or removes the device; {@code before} is the previous desired tunnel. */
   static void align(Netlink kernel, Repairs repairs, Tunnel wanted, Tunnel before, TunnelKeys keys)
       throws IOException, InterruptedException {
     Link there = Links.read(kernel).named(Tunnel.DEVICE).orElse(null);
@@ -46,7 +42,7 @@ final class TunnelAlignment {
     if (there == null) {
       repairs.differs(Tunnel.DEVICE + " is missing");
       if (!addToKernel(kernel)) {
-        // Unlike the kernel's module, wireguard-go is a process, which must outlive this one.
+        // The fallback wireguard-go is a process, which must outlive the daemon.
         var _ = shell.run("setsid wireguard-go " + Tunnel.DEVICE + " >/dev/null 2>&1");
       }
       there = Links.read(kernel).named(Tunnel.DEVICE).orElse(null);
@@ -61,7 +57,7 @@ final class TunnelAlignment {
         kernel, repairs, there, wanted.mtu(), Set.of(Address.of(wanted.address())));
   }
 
-  /** Makes the device, and returns whether the kernel has WireGuard. */
+  /** Creates the device with the kernel's own WireGuard, and returns whether that worked. */
   static boolean addToKernel(Netlink kernel) {
     try {
       kernel.change(LinkChanges.add(new NewLink(Tunnel.DEVICE), "wireguard"));
@@ -72,9 +68,9 @@ final class TunnelAlignment {
   }
 
   /**
-   * Returns what to change of the keys and peers.
+   * Returns the {@code wg} commands that repair the key, the port and the peers.
    *
-   * @param is the lines of {@code wg show dump}: the device first, and its peers after it
+   * @param is the lines of {@code wg show dump}: first the device, then its peers
    */
   static List<Correction> corrections(
       List<String> is, Tunnel wanted, Tunnel before, TunnelKeys keys) {
@@ -111,7 +107,8 @@ final class TunnelAlignment {
         .remotes()
         .forEach(
             (key, remote) -> {
-              // The kernel itself changes the outer address of a node that it hears from elsewhere.
+              // Compares endpoints with the last desired ones, as WireGuard changes them by
+              // roaming.
               if (!(remote.inside() + "/32").equals(present.get(key))
                   || !remote.equals(before.remotes().get(key))) {
                 correct("does not know " + remote.inside(), connection(key, remote));

@@ -15,13 +15,13 @@ import java.util.Base64;
 import java.util.List;
 
 /**
- * This node's keys for WireGuard. The secret one is only in the kernel and in this process. It is
- * as old as the device, so that connections outlast a restart of the daemon. WireGuard itself
- * agrees on new session keys every two minutes.
+ * This node's WireGuard key pair. The private key exists only in the kernel and in this process. It
+ * lives as long as the device, so that connections survive a restart of the daemon. WireGuard
+ * itself rotates session keys every two minutes.
  *
  * @param secret in base64; empty if this node cannot encrypt
- * @param open the public key, in base64; empty if this node cannot encrypt
- * @param missing what the node lacks to encrypt; empty if nothing
+ * @param open in base64; empty if this node cannot encrypt
+ * @param missing why the node cannot encrypt; empty if it can
  */
 record TunnelKeys(String secret, String open, String missing) {
   private static final String NO_DEVICE =
@@ -37,7 +37,7 @@ record TunnelKeys(String secret, String open, String missing) {
       """
           .replace("DEVICE", Tunnel.DEVICE);
 
-  /** Finds the keys of the present device, or makes new ones. */
+  /** Reads the keys of the existing device, or generates new ones. */
   static TunnelKeys find() {
     if (!Requirements.isInstalled("wg")) {
       return without("this node lacks the program wg (Debian: wireguard-tools)");
@@ -58,7 +58,7 @@ record TunnelKeys(String secret, String open, String missing) {
     }
   }
 
-  /** Makes new keys without the processes of {@code wg}, for which a join would wait. */
+  /** Generates keys in Java, because running {@code wg} would delay a join. */
   static TunnelKeys generate() {
     try {
       KeyPair pair = KeyPairGenerator.getInstance("X25519").generateKeyPair();
@@ -68,7 +68,7 @@ record TunnelKeys(String secret, String open, String missing) {
     }
   }
 
-  /** Both encodings of RFC 8410 end with the key itself. */
+  /** Returns the raw key in base64. Both encodings of RFC 8410 end with it. */
   private static String text(Key key) {
     byte[] encoded = key.getEncoded();
     return Base64.getEncoder()
@@ -87,7 +87,7 @@ record TunnelKeys(String secret, String open, String missing) {
     return new TunnelKeys("", "", missing);
   }
 
-  /** Leaves the secret out. */
+  /** Omits the private key. */
   @Override
   public String toString() {
     return "TunnelKeys[open=" + open + ", missing=" + missing + "]";

@@ -15,19 +15,19 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Finds out which nodes' packets reach the UDP port of the encrypted {@link Tunnel}. A rule behind
- * those of every firewall counts the probes and drops them. So it does not matter whether there is
- * a tunnel, and one that is there never sees them.
+ * Finds out which nodes' packets reach the UDP port of the WireGuard {@link Tunnel}. An nftables
+ * rule after all firewalls counts the probes and drops them. So this works with or without a
+ * tunnel, and an existing tunnel never sees the probes.
  */
 final class TunnelProbes implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(TunnelProbes.class);
 
-  /** Stays until its next start if the daemon is killed; other packets pass it untouched. */
+  /** If the daemon is killed, this table stays until the next start. It affects only probes. */
   static final String NAME = "skep_probe";
 
   private static final String TABLE = "inet " + NAME;
 
-  /** How probes begin. No message of WireGuard does. */
+  /** The first four bytes of a probe, "skep". No WireGuard message begins with them. */
   private static final int BEGINNING = 0x736b6570;
 
   private static final int TRIES = 5;
@@ -40,18 +40,13 @@ final class TunnelProbes implements AutoCloseable {
   private final Collection<Peer> others;
   private final int port;
 
-  /**
-   * Prepares probes.
-   *
-   * @param vxlanPort the UDP port of overlay networks
-   */
   TunnelProbes(Peer self, Collection<Peer> others, int vxlanPort) {
     this.self = self;
     this.others = others;
     this.port = OverlayNames.tunnelPort(vxlanPort);
   }
 
-  /** Begins to count the probes of others. */
+  /** Starts counting the probes of other nodes. */
   void listen() throws InterruptedException {
     Ruleset.Builder rules = new Ruleset.Builder();
     rules.chain("senders");
@@ -74,7 +69,7 @@ final class TunnelProbes implements AutoCloseable {
     }
   }
 
-  /** Sends probes to these nodes, several to each, as some may be lost. */
+  /** Sends several probes to each of these nodes, because some may be lost. */
   void send(Collection<String> nodes) throws IOException, InterruptedException {
     byte[] data =
         ByteBuffer.allocate(2 * Integer.BYTES).putInt(BEGINNING).putInt(self.number()).array();
@@ -96,12 +91,12 @@ final class TunnelProbes implements AutoCloseable {
     try {
       socket.send(probe);
     } catch (IOException e) {
-      // This host's own firewall may refuse it. The other node does not hear it then.
+      // This host's own firewall may reject it. The other node then reports it as missing.
       LOG.debug("a probe was not sent", e);
     }
   }
 
-  /** The ids of the nodes whose probes have arrived. */
+  /** The IDs of the nodes whose probes have arrived. */
   List<String> heard() throws InterruptedException {
     String rules = shell.run("nft list chain " + TABLE + " senders").text();
     return HEARD.matcher(rules).results().map(found -> found.group(1)).toList();

@@ -17,24 +17,22 @@ import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Passes questions on to other name servers, and their answers back, byte for byte. */
+/** Forwards DNS queries to upstream servers, and returns their responses unchanged. */
 final class Upstream {
-  /** How long a server may take, in milliseconds. */
   static final int LIMIT_MILLIS = 2_000;
 
   private static final Logger LOG = LoggerFactory.getLogger(Upstream.class);
   private static final Path CONFIG = Path.of("/etc/resolv.conf");
   private static final int PORT = 53;
 
-  /** Room for an answer over UDP, in bytes: four times what servers usually send at most. */
+  /** Four times the largest UDP response that servers usually send. */
   private static final int LARGEST = 16_384;
 
-  /** Returns the host's own name servers. */
   List<String> ofHost() {
     return listed(CONFIG);
   }
 
-  /** Returns those that a container can reach by itself, also behind systemd-resolved. */
+  /** Returns the host's servers that a container can reach, even behind systemd-resolved. */
   List<String> beyondHost() {
     return Stream.of(CONFIG, Path.of("/run/systemd/resolve/resolv.conf"))
         .flatMap(file -> listed(file).stream())
@@ -56,7 +54,7 @@ final class Upstream {
     }
   }
 
-  /** Returns the answer of the first server that gives one; empty if none does. */
+  /** Returns the response of the first server that gives one; an empty array if none does. */
   byte[] ask(List<String> servers, byte[] query, boolean overTcp) {
     for (String server : servers) {
       InetSocketAddress address = new InetSocketAddress(server, PORT);
@@ -71,7 +69,7 @@ final class Upstream {
     return new byte[0];
   }
 
-  /** Asks a server through a socket, and closes it. */
+  /** Queries a server through the socket, and closes the socket. */
   static byte[] overUdp(DatagramSocket socket, InetSocketAddress server, byte[] query, int millis)
       throws IOException {
     try (socket) {
@@ -87,7 +85,7 @@ final class Upstream {
     }
   }
 
-  /** Asks a server through a socket, and closes it. */
+  /** Queries a server through the socket, and closes the socket. */
   static byte[] overTcp(Socket socket, InetSocketAddress server, byte[] query, int millis)
       throws IOException {
     try (socket) {
@@ -101,7 +99,7 @@ final class Upstream {
     }
   }
 
-  /** Returns a message with its length before it, as over TCP. */
+  /** Prefixes a message with its length, as DNS over TCP requires. */
   static byte[] framed(byte[] message) {
     return ByteBuffer.allocate(message.length + 2)
         .putShort((short) message.length)

@@ -8,24 +8,30 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * Builds the rules that replace a service's virtual IP by the address of one of its tasks. They are
- * inside each container's network namespace, where they work without help of the host's firewall.
- * The tasks see the client's own address.
+ * Builds the nftables rules that DNAT a service's virtual IP to one of its tasks. They are inside
+ * each container's network namespace, so they do not depend on the host's firewall, and tasks see
+ * the client's real address.
  *
- * <p>All services share one map from a virtual IP and a number to a task. {@code nft} reads all
- * chains and maps before each change, so with one for each service, changes would get slow.
+ * <p>All services share one map from a virtual IP and a task number to a task. A map per service
+ * would make changes slow, because {@code nft} reads all chains and maps before each change.
  */
 final class VirtualIps {
   /** The table in each container, and in the {@link GatewayNamespace}. */
   static final String TABLE = "inet skep";
 
-  /** The client ports of connections that a gateway has translated; the kernel gives lower ones. */
+  /**
+   * Source ports of connections that a gateway has DNATed, for a container too new to have its own
+   * rules. They are above the kernel's ephemeral range.
+   */
   static final String EARLY_PORTS = "61440-62463";
 
-  /** Tasks are numbered in the connection's mark, from a value that other programs hardly use. */
+  /** The chosen task's number is put in the conntrack mark, from a base that others hardly use. */
   private static final int FIRST_TASK = 0x5300_0000;
 
-  /** Chains come in blocks, so that most changes are {@link ElementChanges}. */
+  /**
+   * There is one chain per number of tasks. They are created in blocks, so that most changes need
+   * only {@link ElementChanges}.
+   */
   private static final int BLOCK = 16;
 
   private static final String DECLARED =
@@ -39,11 +45,11 @@ final class VirtualIps {
       """;
 
   /**
-   * A connection that has begun through the gateway stays with it. A virtual IP that no rule has
-   * replaced belongs to a service without a ready task.
+   * Only a TCP SYN is translated, so a connection that began through the gateway stays there. A
+   * virtual IP that is left untranslated belongs to a service without a ready task.
    *
-   * <p>Hooks jump to {@code translate} twice: while the kernel changes the maps, a packet can draw
-   * the number of a task that is gone by the next rule.
+   * <p>Hooks jump to {@code translate} twice, because during an update of the maps a packet can
+   * draw the number of a task that is gone by the next rule.
    */
   private static final String COMMON =
       """
@@ -67,7 +73,7 @@ final class VirtualIps {
       }
       """;
 
-  /** The gateway refuses datagrams. If the container did, each {@code sendto} would fail. */
+  /** Leaves rejecting UDP to the gateway; in the container, each {@code sendto} would fail. */
   private static final String OF_CONTAINER =
       COMMON
           + """
@@ -108,26 +114,22 @@ final class VirtualIps {
   private final Map<Set<String>, Ruleset> services = new HashMap<>();
   private final Map<Members, Ruleset> tables = new HashMap<>();
 
-  /** Containers with the same table. */
+  /** Containers with an equal key share a table. */
   private record Members(Set<String> networks, List<String> names) {}
 
   VirtualIps(Endpoints endpoints) {
     this.endpoints = endpoints;
   }
 
-  /**
-   * Returns the table of a container in these networks.
-   *
-   * @param names the rules for its questions to name servers
-   */
+  /** Returns the table for a container in these networks, including its DNS redirect rules. */
   Ruleset ofContainer(Set<String> networks, List<String> names) {
     return tables.computeIfAbsent(
         new Members(networks, names), key -> services(networks).with("names", names, OF_CONTAINER));
   }
 
   /**
-   * Returns the table that serves containers until they have their own. The client keeps its
-   * address; its replies are told by their port, and the {@link Shortcuts} bring them back.
+   * Returns the gateways' table, which serves new containers until they have their own. The client
+   * keeps its address; {@link Shortcuts} recognize replies by port, and return them to the gateway.
    */
   Ruleset ofGateways(Gateways gateways) {
     List<String> within =

@@ -10,16 +10,15 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * A VXLAN device as the kernel must hold it.
+ * The desired state of a VXLAN device.
  *
  * @param id the VXLAN network identifier
- * @param local the address from which this host sends its packets; empty for any
- * @param mtu the size of the largest packet, in bytes
- * @param master the bridge that it is part of; empty for none
- * @param mac its own hardware address; empty for any
+ * @param local the source address of its packets; empty for any
+ * @param master the bridge that it is a port of; empty for none
+ * @param mac its own MAC address; empty for any
  * @param addresses its own IP addresses
- * @param remotes the address of the node behind which each hardware address is found
- * @param neighbours the hardware address of each IP address
+ * @param remotes the forwarding entries: the address of the node behind each MAC address
+ * @param neighbours the neighbour entries: the MAC address of each IP address
  */
 record VxlanDevice(
     String name,
@@ -31,7 +30,7 @@ record VxlanDevice(
     Set<Address> addresses,
     Map<String, String> remotes,
     Map<String, String> neighbours) {
-  /** Marks the devices that belong to Skep. */
+  /** The interface alias that marks Skep's devices. */
   static final String ALIAS = "io.skep";
 
   static boolean isOurs(Link device) {
@@ -42,7 +41,7 @@ record VxlanDevice(
     return addresses.stream().anyMatch(Address::isIpv6);
   }
 
-  /** The MTU of the device itself. If IPv6 needs more than passes, the routes of IPv4 say less. */
+  /** The MTU to set. IPv6 needs at least 1280; the IPv4 routes then carry the lower real MTU. */
   int deviceMtu() {
     return hasIpv6() ? Math.max(mtu, PacketSizes.LEAST_FOR_IPV6) : mtu;
   }
@@ -51,7 +50,6 @@ record VxlanDevice(
     return new Links.Vxlan(id, port, local);
   }
 
-  /** Whether only the entries of its tables differ from those of another one. */
   boolean hasFrameOf(VxlanDevice other) {
     return bare().equals(other.bare());
   }
@@ -64,13 +62,13 @@ record VxlanDevice(
     return new VxlanDevice(name, id, local, mtu, master, mac, addresses, remotes, neighbours);
   }
 
-  /** Returns the device with only those entries that another one lacks. */
+  /** Returns a copy with only those entries that the other device does not have. */
   VxlanDevice without(VxlanDevice other) {
     return with(
         Ruleset.without(remotes, other.remotes), Ruleset.without(neighbours, other.neighbours));
   }
 
-  /** The entries of its own tables, and those that lead its bridge to it. */
+  /** Returns the device's neighbour and forwarding entries, and its bridge's entries for it. */
   Set<Neighbour> entries(int index) {
     Set<Neighbour> entries = new HashSet<>();
     remotes.forEach(

@@ -24,14 +24,12 @@ import java.util.function.Predicate;
 /**
  * The network settings that this node's kernel should have.
  *
- * @param tunnel the encrypted way to other nodes
- * @param devices the VXLAN devices
- * @param tables the tables of nftables
- * @param interfaces what to set once in each container, by its first process
+ * @param tables the nftables tables, on the host and in containers
+ * @param interfaces the settings to apply once in each container, by PID
  * @param mesh whether the node takes part in the routing mesh
- * @param names the addresses of the host at which containers ask for names
- * @param bridged the first process of each container in a bridge of the routing mesh
- * @param addresses those of the containers that this node has or is about to start, by network
+ * @param names the host's addresses at which containers send DNS queries
+ * @param bridged the PIDs of the containers in a bridge of the routing mesh
+ * @param addresses the addresses of the node's running and starting containers, by network ID
  */
 record WantedNetworks(
     Tunnel tunnel,
@@ -44,7 +42,6 @@ record WantedNetworks(
     Set<Long> bridged,
     Map<String, Set<String>> addresses) {
 
-  /** Nothing, as outside of a swarm. */
   static final WantedNetworks NONE =
       new WantedNetworks(
           Tunnel.NONE,
@@ -58,11 +55,11 @@ record WantedNetworks(
           Map.of());
 
   /**
-   * Computes them.
+   * Computes the settings.
    *
-   * @param local the address from which this host sends to other nodes; empty for any
-   * @param names the rules for the questions of each container, by its first process
-   * @param mayTake whether no other program on this node uses a port
+   * @param local the source address of packets to other nodes; empty for any
+   * @param names the rules that redirect each container's DNS queries, by PID
+   * @param mayTake whether a port is not used by another program on this node
    */
   static WantedNetworks of(
       Endpoints endpoints,
@@ -92,7 +89,7 @@ record WantedNetworks(
     Map<TablePlace, Ruleset> tables = new LinkedHashMap<>();
     boolean published = !Mesh.ports(state).isEmpty();
     boolean meshEncrypted = Tunnel.hasMesh(state.networks().values());
-    // Its table also drops packets for overlay networks from hosts outside the swarm.
+    // Also needed without published ports: its table drops VXLAN packets from non-members.
     boolean mesh = published || !networks.isEmpty();
     if (mesh) {
       Map<String, NetworkedContainer> byTask = new HashMap<>();
@@ -152,12 +149,11 @@ record WantedNetworks(
         addresses);
   }
 
-  /** The device of the routing mesh, if the node takes part in it. */
   Optional<VxlanDevice> meshDevice() {
     return devices.stream().filter(each -> each.name().equals(MeshAddresses.DEVICE)).findFirst();
   }
 
-  /** Whether others differ only in the content of tables, and in which containers there are. */
+  /** Whether the settings differ at most in their containers, nftables tables and VXLAN entries. */
   boolean hasFrameOf(WantedNetworks other) {
     boolean same =
         mesh == other.mesh

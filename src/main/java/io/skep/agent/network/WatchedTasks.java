@@ -11,14 +11,15 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * The processes of this node's tasks, as the stand-in follows them and tells those who ask. They
- * are stored as plain lines: a parser of JSON would delay the first answer. Thread-safe.
+ * The processes of this node's tasks, as the {@link StandIn} watches them while the daemon is down
+ * and reports them to other nodes. Stored as plain lines, because loading a JSON parser would delay
+ * the first response. Thread-safe.
  */
 final class WatchedTasks {
-  /** The first line has the port and the address of probes, and each other line a task. */
+  /** The first line has the port and address for probes; each further line describes a task. */
   static final Path FILE = Path.of("/run/skep-processes");
 
-  /** How long it still answers after the last container, so that all who ask hear of that. */
+  /** How long to keep answering after the last container ends, so that all nodes learn of it. */
   private static final Duration LINGER = Duration.ofMinutes(2);
 
   private final ContainerProcesses host = new ContainerProcesses();
@@ -32,11 +33,7 @@ final class WatchedTasks {
     this.looked = lastRunning - PeerProbes.INTERVAL.toNanos();
   }
 
-  /**
-   * Returns the content of the file.
-   *
-   * @param local the address at which others ask this host; empty for any
-   */
+  /** Returns the content of the file. An empty address means any. */
   static String text(int port, String local, Map<String, Seen> processes) {
     StringBuilder text = new StringBuilder(port + " " + local + "\n");
     processes.forEach(
@@ -46,7 +43,7 @@ final class WatchedTasks {
     return text.toString();
   }
 
-  /** Reads the file, and answers probes until this process ends. */
+  /** Reads the file, and answers probes in the background until this process exits. */
   static WatchedTasks answer() throws IOException, InterruptedException {
     List<String> lines = Files.readAllLines(FILE);
     Map<String, Seen> processes = new HashMap<>();
@@ -63,7 +60,7 @@ final class WatchedTasks {
     return tasks;
   }
 
-  /** Returns the processes by task, as they were a moment ago at most. */
+  /** Returns the processes by task ID, refreshed at most once per probe interval. */
   synchronized Map<String, Seen> current() {
     long now = System.nanoTime();
     if (now - looked >= PeerProbes.INTERVAL.toNanos()) {
@@ -76,7 +73,7 @@ final class WatchedTasks {
     return processes;
   }
 
-  /** Whether a task runs, or has ended so recently that somebody may still ask. */
+  /** Whether a task is running, or has ended so recently that other nodes may still ask. */
   synchronized boolean areOfInterest() {
     return !current().isEmpty() && System.nanoTime() - lastRunning < LINGER.toNanos();
   }

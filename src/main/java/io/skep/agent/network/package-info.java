@@ -1,6 +1,6 @@
 /**
- * Connects the containers of a node to overlay networks and to the routing mesh, with the kernel's
- * own tools: VXLAN devices, nftables and a name server.
+ * Connects the containers of a node to overlay networks and to the routing mesh, with VXLAN
+ * devices, nftables rules and a DNS server.
  */
 @NullMarked
 package io.skep.agent.network;
