@@ -21,9 +21,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/**
- * {@code skep api}: sends a single HTTP request, for scripts on hosts without another HTTP client.
- */
+/** {@code skep api}: sends one HTTP request, for scripts on hosts without an HTTP client. */
 @Command(name = "api", description = "Send one request to the API and print the response.")
 final class ApiCommand implements Callable<Integer> {
 
@@ -52,7 +50,8 @@ final class ApiCommand implements Callable<Integer> {
     try (ApiClient apiClient = apiClientOptions.stream();
         Response response = apiClient.send(method(), path, data);
         Reader body = new InputStreamReader(response.getBody(), StandardCharsets.UTF_8)) {
-      // In JSON an escape means the same. Anything else, such as logs, is left as it is for a pipe.
+      // The writer escapes control characters, which is lossless only in JSON, so pipe other
+      // content, such as logs, raw.
       boolean isJson =
           String.valueOf(response.getHeader("Content-Type")).matches(".*(json|event-stream).*");
       PrintWriter out = spec.commandLine().getOut();

@@ -14,11 +14,11 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.util.stream.Stream;
 
 /**
- * Runs the everyday commands against a socket with canned answers, so that the start-up cache has
- * the classes that they need.
+ * A training run for the JVM's start-up cache: runs the common commands against a socket with
+ * canned responses, so that the cache includes the classes that they load.
  */
 public final class CliTraining {
-  /** Has the fields of all answers that the commands read. */
+  /** One response with all the fields that the commands read. */
   private static final String ANSWER =
       """
       {"subject":"a","state":"b","reason":"c","because":[{"time":"2026-01-01T00:00:00Z","text":"d"}],"next":["e"],"number":1.5,
@@ -26,7 +26,7 @@ public final class CliTraining {
        "services":[{"name":"h","action":"update","state":"done","after":["i"],"changes":[{"field":"j","from":"k","to":"l"}]}]}
       """;
 
-  /** A Compose file, and also what Compose makes of it. */
+  /** Serves both as the Compose file and as the output of the fake {@code docker} command. */
   private static final String PROJECT =
       """
       {"services": {"a": {"image": "b", "restart": "always", "environment": {"C": "d"},
@@ -36,8 +36,8 @@ public final class CliTraining {
   private CliTraining() {}
 
   /**
-   * Runs them; what they say does not matter. The argument is an empty directory, which must be the
-   * {@code PATH}: it gets scripts that stand in for Docker's tools.
+   * Runs the commands; their output does not matter. The argument is an empty directory, which must
+   * be the {@code PATH}, because a fake {@code docker} script is written to it.
    */
   public static void main(String[] arguments) throws IOException {
     Path tools = Path.of(arguments[0]);
@@ -80,7 +80,7 @@ public final class CliTraining {
         client.read(ByteBuffer.allocate(1 << 16));
         client.write(ByteBuffer.wrap(answer));
       } catch (IOException _) {
-        // The training has ended, or the command says what went wrong.
+        // Either the training has ended, or the command reports the failure itself.
       }
     }
   }

@@ -17,9 +17,9 @@ import java.util.zip.ZipFile;
 import java.util.zip.ZipOutputStream;
 
 /**
- * Writes the jar with which the start-up cache of the commands is made. It has Skep's classes
- * without the manifest that names all libraries, and picocli's in a newer class format, as Java
- * does not cache those of Java 5. Arguments: the file to write, and the jars to copy.
+ * Writes the jar from which the CLI's JVM start-up cache is built. It has Skep's classes without
+ * the manifest that lists all libraries, and picocli's in a newer class file version, because the
+ * JVM does not cache Java 5 classes. Arguments: the file to write, then the jars to copy.
  */
 public final class ClientJar {
   private static final ClassFile CLASSES =
@@ -30,12 +30,11 @@ public final class ClientJar {
 
   private ClientJar() {}
 
-  /** Writes it. */
   public static void main(String[] arguments) throws IOException {
     try (ZipOutputStream out =
         new ZipOutputStream(
             new BufferedOutputStream(Files.newOutputStream(Path.of(arguments[0]))))) {
-      out.setLevel(Deflater.NO_COMPRESSION); // Leaves that to the package, which does it better.
+      out.setLevel(Deflater.NO_COMPRESSION); // The package compresses it better.
       for (String jar : List.of(arguments).subList(1, arguments.length)) {
         try (ZipFile in = new ZipFile(jar)) {
           for (ZipEntry entry :

@@ -48,13 +48,9 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 import picocli.CommandLine.Model.CommandSpec;
 
-/** All commands, in the groups and the order of the help. */
+/** All {@code skep} commands, grouped and ordered as in the help. */
 final class CommandList {
-  /**
-   * A command.
-   *
-   * @param type null if the launcher passes the command to another program
-   */
+  /** A command; its type is null if the launcher script passes it to another program. */
   record Entry(String name, @Nullable Class<?> type, String summary) {}
 
   private record Group(String title, List<Entry> entries) {}
@@ -189,7 +185,7 @@ final class CommandList {
     return new Group(title, List.of(entries));
   }
 
-  /** Adds the names of the commands that this program does not run itself. */
+  /** Adds placeholders for the commands that the parser lacks, so that completion has them. */
   static void addMissing(CommandLine skep) {
     for (Entry entry : ALL) {
       if (!skep.getSubcommands().containsKey(entry.name())) {
@@ -200,7 +196,6 @@ final class CommandList {
     }
   }
 
-  /** Returns the part of the help that lists the commands. */
   static String help() {
     StringBuilder text = new StringBuilder();
     for (Group group : GROUPS) {
@@ -210,7 +205,7 @@ final class CommandList {
     return text.toString();
   }
 
-  /** Returns what is meant by a word from other tools, for which spelling would be a bad guide. */
+  /** Suggests the equivalent of another tool's command, which spelling alone would not find. */
   static Optional<String> meantBy(String word) {
     return Optional.ofNullable(
         switch (word) {

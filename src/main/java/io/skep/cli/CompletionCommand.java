@@ -9,7 +9,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/** {@code skep completion}. */
+/** {@code skep completion}: prints the completion script for bash or zsh. */
 @Command(
     name = "completion",
     description = {
@@ -33,7 +33,7 @@ public final class CompletionCommand implements Runnable {
     spec.commandLine().getOut().print(script(shell, Main.commandLine()));
   }
 
-  /** Returns the script for these commands, and for the names of all others. */
+  /** Returns the script. Commands that other programs run are completed by name only. */
   public static String script(String shell, CommandLine skep) {
     CommandList.addMissing(skep);
     return switch (shell) {

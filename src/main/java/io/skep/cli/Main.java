@@ -22,7 +22,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.UnmatchedArgumentException;
 
-/** The {@code skep} command. */
+/** The entry point of the {@code skep} command: parses arguments and reports errors. */
 @Command(
     name = "skep",
     description = {
@@ -68,9 +68,8 @@ public final class Main {
 
   private Main() {}
 
-  /** Runs one command and ends with its exit code. */
   public static void main(String[] arguments) {
-    // In the command of a run, @file is meant for that command.
+    // In skep run, an @file argument belongs to the user's command, so don't expand it.
     boolean isRun = subcommand(arguments).equals("run");
     int status =
         commandLineFor(arguments).setExpandAtFiles(!isRun).execute(Arguments.repaired(arguments));
@@ -82,7 +81,7 @@ public final class Main {
     System.exit(status);
   }
 
-  /** Reading the annotations of all commands would take longer than most commands do. */
+  /** Builds a parser with only the named command, because reading all annotations is slow. */
   static CommandLine commandLineFor(String... arguments) {
     String name = subcommand(arguments);
     boolean isPlain =
@@ -101,7 +100,7 @@ public final class Main {
     return next < arguments.length ? arguments[next] : "";
   }
 
-  /** As with docker, the options that choose the daemon may stand before the subcommand. */
+  /** Passes on --host and --context given before the subcommand, which docker allows too. */
   private @Nullable String inherited(ArgSpec argument) {
     return switch (argument instanceof OptionSpec option ? option.longestName() : "") {
       case "--host" -> host;
@@ -110,7 +109,7 @@ public final class Main {
     };
   }
 
-  /** Returns all commands that are clients of the API. */
+  /** Returns a parser with all commands that are API clients. */
   public static CommandLine commandLine() {
     return commandLine(CommandList.ALL);
   }
@@ -127,7 +126,7 @@ public final class Main {
     usage.sectionMap().remove(UsageMessageSpec.SECTION_KEY_COMMAND_LIST_HEADING);
     usage.sectionMap().remove(UsageMessageSpec.SECTION_KEY_COMMAND_LIST);
     usage.sectionMap().put(UsageMessageSpec.SECTION_KEY_PARAMETER_LIST, _ -> CommandList.help());
-    // What follows the moment belongs to another command.
+    // In skep at, the arguments after the point in time belong to another command.
     Optional.ofNullable(skep.getSubcommands().get("at"))
         .ifPresent(at -> at.setStopAtPositional(true));
     return skep.setDefaultValueProvider(main::inherited)
@@ -138,7 +137,7 @@ public final class Main {
   }
 
   private static int run(CommandLine.ParseResult parsed) {
-    // With --help, the parser accepts any word.
+    // With --help, picocli accepts any word, so check for an unknown command here.
     if (!parsed.hasSubcommand()
         && parsed.unmatched().stream()
             .limit(1)
@@ -157,9 +156,7 @@ public final class Main {
     return Terminal.run(parsed);
   }
 
-  /**
-   * In {@code skep run db psql -h db}, Skep's help and exit code 0 would pass for the command's.
-   */
+  /** Refuses {@code skep run db psql -h db}, which would print Skep's help and exit with 0. */
   private static void requireDashesBeforeHelp(CommandLine.@Nullable ParseResult command) {
     if (command != null
         && command.commandSpec().name().equals("run")
@@ -215,7 +212,7 @@ public final class Main {
     if (command.getParent() != null || word.startsWith("-")) {
       return unknown.getSuggestions();
     }
-    // The parser's own guess needs only a few common letters: it offers "restore" for "reset".
+    // Avoid picocli's suggestions, which are too loose: it offers "restore" for "reset".
     List<String> names = CommandList.ALL.stream().map(CommandList.Entry::name).toList();
     return CommandList.meantBy(word)
         .or(() -> Spelling.meant(word, names))

@@ -17,7 +17,7 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
-/** {@code skep ui}. */
+/** {@code skep ui}: prints a one-time sign-in link to the dashboard. */
 @Command(
     name = "ui",
     description = {
@@ -47,14 +47,14 @@ final class UiCommand implements Runnable {
     if (tunnel != null) {
       forward(tunnel);
     } else if (daemon.isTls()) {
-      // There, users sign in with their own credentials, and get no link.
+      // Over TLS, users sign in with their own credentials, so no one-time link is needed.
       print("https://" + daemon.uri().getRawAuthority() + "/ui/");
     } else {
       print(link(port).toString());
     }
   }
 
-  /** The browser reaches the dashboard's port and not the daemon's socket, which needs no token. */
+  /** Forwards only the dashboard's port, never the daemon's socket, which needs no token. */
   private void forward(SshTunnel tunnel) {
     if (port < 0 || port > LAST_PORT) {
       throw new CommandFailed("port: " + port + " (expected: 1 to 65535, or 0 for any)");

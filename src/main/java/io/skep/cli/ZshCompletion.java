@@ -4,9 +4,7 @@ import picocli.CommandLine.Model.ArgSpec;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
 
-/**
- * Writes a completion function for zsh. picocli's own cannot be autoloaded, and describes nothing.
- */
+/** Generates zsh completion, because picocli's cannot be autoloaded and has no descriptions. */
 final class ZshCompletion {
   private ZshCompletion() {}
 

@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
-/** Finds the names that Compose gives a service beside its key: of its container, and in links. */
+/** Computes the extra DNS aliases of Compose services: container names and link aliases. */
 final class Aliases {
   private record Place(String network, String name) {}
 
@@ -37,7 +37,7 @@ final class Aliases {
     }
   }
 
-  /** Returns the further names of a service in a network, both given by their keys. */
+  /** Returns the extra aliases of a service in a network, both given by their keys. */
   List<String> of(String service, String network) {
     return List.copyOf(byService.getOrDefault(service, Map.of()).getOrDefault(network, Set.of()));
   }
@@ -50,7 +50,7 @@ final class Aliases {
         .add(place.name());
   }
 
-  /** The whole network sees the alias, so it must not stand for anything else there. */
+  /** Adds a link's alias, which must be unique in the network because all members see it. */
   private void link(Value services, Value service, Value link) {
     String[] parts = link.text().split(":", 2);
     if (!services.has(parts[0])) {

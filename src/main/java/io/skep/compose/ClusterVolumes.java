@@ -10,13 +10,12 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
 
-/** Converts the top-level volumes that have an {@code x-cluster-spec}. */
+/** Converts a Compose file's top-level volumes that have an {@code x-cluster-spec}. */
 final class ClusterVolumes {
   private static final String KEY = "x-cluster-spec";
 
   private ClusterVolumes() {}
 
-  /** Whether a top-level volume is declared as one of the swarm. */
   static boolean is(Value declared) {
     return declared.has(KEY);
   }
@@ -65,7 +64,7 @@ final class ClusterVolumes {
         word(spec.get("availability"), "active", "pause", "drain"));
   }
 
-  /** A file system is the default, as few programs can use a raw device. */
+  /** Defaults to a mounted file system, because few programs can use a raw block device. */
   private static AccessMode mode(Value mode) {
     Value mount = mode.get("mount_volume");
     Value block = mode.get("block_volume");
@@ -85,7 +84,7 @@ final class ClusterVolumes {
         isBlock ? new AccessMode.BlockVolume() : null);
   }
 
-  /** The first word is the default. */
+  /** Returns the value, which must be one of the choices; the first choice is the default. */
   private static String word(Value value, String... words) {
     return Objects.requireNonNullElse(value.oneOf(words), words[0]);
   }
@@ -94,7 +93,7 @@ final class ClusterVolumes {
     return list.items().stream().map(each -> new Topology(segments(each.get("segments")))).toList();
   }
 
-  /** Like labels, they are a mapping or a list. No tool converts them within an extension. */
+  /** Accepts a mapping or a KEY=VALUE list, since Docker's tools don't normalize extensions. */
   private static Map<String, String> segments(Value segments) {
     Map<String, String> all = segments.isList() ? new TreeMap<>() : segments.mapping();
     for (Value item : segments.isList() ? segments.items() : List.<Value>of()) {

@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** A Compose model cannot be deployed as it is. */
+/** Thrown if a Compose or stack file cannot be deployed as written; lists all its problems. */
 public final class ComposeRefused extends RuntimeException {
   @Serial private static final long serialVersionUID = 1;
 
@@ -19,12 +19,12 @@ public final class ComposeRefused extends RuntimeException {
     this.reading = reading;
   }
 
-  /** Returns how the model was read, unless the request had none. */
+  /** The format in which the file was read, and why; empty if it was refused before that. */
   public Optional<StackReading> reading() {
     return Optional.ofNullable(reading);
   }
 
-  /** Returns one line for each problem, with the path of its key and what was expected. */
+  /** One line per problem, with the path of the key and what was expected. */
   public List<String> problems() {
     return List.of(problems);
   }

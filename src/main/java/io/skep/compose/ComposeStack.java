@@ -24,23 +24,23 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
- * The stack that a Compose model describes.
+ * The stack that results from converting a Compose or stack file. The input is the file's model:
+ * its normalized JSON.
  *
- * @param warnings one line for each key that has no effect, or another than its author may expect
+ * @param warnings one line for each key that has no effect, or an unexpected one
+ * @param reading the format in which the file was read, and why
  */
 public record ComposeStack(StackSpec spec, List<String> warnings, StackReading reading) {
-  /** Copies the list. */
   public ComposeStack {
     warnings = List.copyOf(warnings);
   }
 
-  /** Converts the model of a new stack. */
   public static ComposeStack of(String stack, JsonNode body) {
     return of(stack, body, DeployedStack.NONE);
   }
 
   /**
-   * Converts a model.
+   * Converts the model in a deploy request.
    *
    * @param body has the output of {@code docker compose config --format json} as {@code compose},
    *     and contents in base64 as {@code secrets} and {@code configs}, by their keys in the model
@@ -79,8 +79,8 @@ public record ComposeStack(StackSpec spec, List<String> warnings, StackReading r
   }
 
   /**
-   * Throws {@link ComposeRefused} if a service has too many ports. That is checked before the model
-   * is converted, as converting and describing them takes seconds.
+   * Throws {@link ComposeRefused} if a service has too many ports. Call this before the conversion,
+   * because converting and describing that many ports takes seconds.
    */
   public static void requirePortsWithin(Limits limits, JsonNode body, DeployedStack deployed) {
     Findings findings = new Findings();
@@ -104,7 +104,7 @@ public record ComposeStack(StackSpec spec, List<String> warnings, StackReading r
     findings.throwIfRefused(null);
   }
 
-  /** Whether a deployed service has something that a stack file would not have given it. */
+  /** Whether a deployed service has a trait that only Skep 0.3.0's Compose format gives it. */
   private static boolean runsAsEarlier(String stack, JsonNode model, DeployedStack deployed) {
     Function<FileFormat, List<StackService>> read =
         format -> {
@@ -122,7 +122,7 @@ public record ComposeStack(StackSpec spec, List<String> warnings, StackReading r
                     .anyMatch(trait -> !traits(plain.get(i).spec()).contains(trait)));
   }
 
-  /** Describes the parts of a spec in which those two formats differ. */
+  /** Lists the parts of a spec that differ between the stack and 0.3.0 Compose formats. */
   private static List<String> traits(ServiceSpec spec) {
     TaskSpec task = requireNonNull(spec.taskTemplate());
     ContainerSpec container = task.containerSpec();

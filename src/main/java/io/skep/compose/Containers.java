@@ -14,7 +14,7 @@ import java.util.Map;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/** Converts the keys of a service that describe its containers. */
+/** Converts the container-level keys of a service in a Compose file into a container spec. */
 final class Containers {
   private Containers() {}
 
@@ -83,7 +83,7 @@ final class Containers {
         project.honours(score) ? score.number(-1000, 1000) : 0);
   }
 
-  /** An engine takes the ID of an image also without its prefix, but a spec does not. */
+  /** Adds {@code sha256:} to a bare image ID, which an engine accepts but a spec does not. */
   static String reference(String image) {
     return image.matches("[0-9a-f]{64}") ? "sha256:" + image : image;
   }
@@ -97,7 +97,7 @@ final class Containers {
         .toList();
   }
 
-  /** Under Swarm's rules, a service's name leads only to tasks that are healthy already. */
+  /** Warns of a health check on the service's own name, which covers only healthy tasks. */
   private static void warnOfOwnName(Value service) {
     Value test = service.get("healthcheck").get("test");
     Pattern own =

@@ -14,7 +14,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 
-/** Converts {@code depends_on} into a graph without cycles. */
+/** Converts the {@code depends_on} keys of a Compose file into an acyclic graph. */
 final class Dependencies {
   private static final int MOST = 10_000;
 
@@ -31,7 +31,7 @@ final class Dependencies {
       boolean restart,
       boolean required,
       Value origin) {
-    /** Whether the short form can say it, which {@code docker stack deploy} does not check. */
+    /** Whether the edge fits the short syntax, which {@code docker stack deploy} never checks. */
     boolean isShort() {
       return condition == Condition.STARTED && !restart;
     }
@@ -47,7 +47,7 @@ final class Dependencies {
     if (edges.size() > MOST) {
       services.refuse(edges.size() + " entries in depends_on", "at most " + MOST);
     } else {
-      // Those that may be dropped come last, so that it is one of them that closes a cycle.
+      // Add short-syntax edges last: if one of them closes a cycle, it is only dropped.
       edges.stream().sorted(Comparator.comparing(Edge::isShort)).forEach(this::add);
     }
   }
@@ -74,7 +74,7 @@ final class Dependencies {
         : all.entries().stream().map(entry -> edge(service, entry));
   }
 
-  /** Compose starts a service after those that it links to, and again with those that it shares. */
+  /** The edges implied by links, and by shared namespaces or volumes, which also restart. */
   private Stream<Edge> implied(Value service) {
     if (!project.isCompose()) {
       return Stream.empty();
@@ -115,7 +115,7 @@ final class Dependencies {
           case "service_completed_successfully" -> Condition.COMPLETED;
           case null, default -> Condition.STARTED;
         };
-    // Compose turns a link into a dependency that restarts, which its author has not asked for.
+    // Ignore restart on a link: Compose sets it by itself, and the author did not ask for it.
     boolean restart =
         entry.get("restart").flag()
             && !(condition == Condition.STARTED && service.lists("links", entry.key()));
@@ -175,7 +175,7 @@ final class Dependencies {
     }
   }
 
-  /** Returns the shortest chain of dependencies, with both ends; empty if there is none. */
+  /** Returns the shortest dependency path, including both ends; empty if there is none. */
   private List<String> way(String from, String to) {
     Map<String, String> previous = new HashMap<>();
     Deque<String> open = new ArrayDeque<>(List.of(from));

@@ -9,7 +9,7 @@ import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** Converts devices into the container label that agents obey. */
+/** Converts a Compose service's devices into the container label from which agents add them. */
 final class Devices {
   private static final Pattern CDI_NAME = Pattern.compile("[\\w.-]+/[\\w.-]+=[\\w.:-]+");
   private static final Pattern PATHS =
@@ -57,7 +57,7 @@ final class Devices {
     return text;
   }
 
-  /** Compose splits at colons, also where the second part is no path. */
+  /** Rebuilds the short syntax, which Compose splits at colons even where no path follows. */
   private static String shortForm(Value device) {
     String source = device.get("source").text();
     String target = device.get("target").textOr(source);

@@ -8,13 +8,16 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 
-/** Converts a model once more, for the deployed services that {@link Rules#OF_0_4} have made. */
+/**
+ * Converts a Compose file a second time, with the rules of Skep 0.4.0, for the services that were
+ * deployed with those rules, so that an upgrade does not restart unchanged services.
+ */
 final class EarlierConversion {
   private EarlierConversion() {}
 
   /**
-   * Returns the services with {@link StackService#earlier}. One with a key that 0.4.0 refuses gets
-   * none, as it must have been edited since.
+   * Returns the services with their 0.4.0 spec as {@link StackService#earlier}. A service with a
+   * key that 0.4.0 refuses gets no such spec, because it must have been edited since.
    */
   static List<StackService> addTo(List<StackService> services, Project project, JsonNode model) {
     List<Value> declared = project.model().get("services").entries();

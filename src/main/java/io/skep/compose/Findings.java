@@ -11,7 +11,7 @@ import java.util.Set;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** The warnings and problems of one model. */
+/** Collects the warnings and errors (problems) found while converting one Compose file. */
 final class Findings {
   private static final int MOST = 500;
 
@@ -23,12 +23,12 @@ final class Findings {
     warnings.add(path + ": " + text);
   }
 
-  /** Adds a warning about something that does not change what a service does. */
+  /** Adds a harmless warning, about something that does not change a service's behaviour. */
   void note(String path, String text) {
     notes.add(path + ": " + text);
   }
 
-  /** Keeps the first problem of a key, since further ones follow from it. */
+  /** Adds an error. Only the first for a key counts, because later ones follow from it. */
   void refuse(String path, String text) {
     problems.putIfAbsent(path, path + ": " + text);
   }
@@ -38,7 +38,7 @@ final class Findings {
     return Stream.concat(lines(warnings).stream(), lines(notes).stream()).toList();
   }
 
-  /** Whether a key below this path is refused. */
+  /** Whether any key below this path has an error. */
   boolean refusesBelow(String path) {
     return problems.keySet().stream().anyMatch(each -> each.startsWith(path + "."));
   }

@@ -6,23 +6,23 @@ import java.util.Optional;
 import java.util.function.BooleanSupplier;
 
 /**
- * How a model is read, and why. The request decides, then the file, then the stack that is
- * deployed. A new stack is read as Compose reads it if it takes over a project, or is not evidently
- * written for Swarm.
+ * Whether a file is read with Compose or stack semantics, and why. The request decides first, then
+ * the file, then the deployed stack. A new stack is read as Compose if it takes over a running
+ * Compose project, or is not evidently written for Swarm.
  *
- * @param reason a clause that follows "because"
+ * @param reason a clause that follows "because", shown to the user
  */
 record FormatChoice(FileFormat format, String reason) {
-  /** The field of a request that chooses the format. */
   static final String FIELD = "readAs";
 
   private static final String KEPT = "the stack was deployed that way";
 
   /**
-   * Chooses the format for a request.
+   * Chooses the format for a deploy request.
    *
-   * @param runsAsEarlier whether a deployed service has what only {@link
-   *     FileFormat#EARLIER_COMPOSE} makes of the model
+   * @param declared the format that the file itself names
+   * @param runsAsEarlier whether a deployed service has a trait that only Skep 0.3.0's reading of
+   *     the file gives it
    */
   static FormatChoice of(
       JsonNode body,
@@ -45,7 +45,7 @@ record FormatChoice(FileFormat format, String reason) {
     boolean unlabelled = !deployed.services().isEmpty() && !deployed.isOfCompose();
     String last = deployed.lastUnlabelled().orElse(null);
     if (declared.isPresent()) {
-      // Skep 0.3.0 had the key too, with its own meaning.
+      // Skep 0.3.0 had this key too, and a stack deployed with it keeps that meaning.
       return declared.get() == FileFormat.COMPOSE
               && unlabelled
               && !FileFormat.STACK.word().equals(last)
@@ -57,7 +57,8 @@ record FormatChoice(FileFormat format, String reason) {
           ? new FormatChoice(FileFormat.COMPOSE, KEPT)
           : ofNew(model, takesOver);
     }
-    // Skep 0.3.0 noted nothing, and went by the files. Its deployments may be forgotten.
+    // Skep 0.3.0 chose by the files and recorded no format, so last is empty. If no deployment is
+    // retained, last is null, and the services must confirm the guess.
     boolean isEarlier =
         last == null
             ? FormatSigns.needsCompose(model) && runsAsEarlier.getAsBoolean()

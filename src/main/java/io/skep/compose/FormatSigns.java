@@ -12,11 +12,11 @@ import java.util.function.Function;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/** Tells for which tool a model was written. */
+/** Detects whether a file was written for Compose or for Swarm, from its normalized JSON. */
 public final class FormatSigns {
   /**
-   * The key in which a client says which tools take the files: {@code stack}, {@code compose} or
-   * {@code both}. Without it, the model's keys must tell.
+   * The key in which a client reports which tools accept the files: {@code stack}, {@code compose}
+   * or {@code both}. Without it, the answer is inferred from the model's keys.
    */
   public static final String TAKEN_BY = "x-skep-taken-by";
 
@@ -38,9 +38,9 @@ public final class FormatSigns {
   private FormatSigns() {}
 
   /**
-   * Returns what shows that the model is for a swarm. A key that Compose passes over or refuses is
-   * proof. One that both honour, but that few write for Compose, counts unless another is there
-   * that only Compose honours. {@code deploy.resources} is usual in both.
+   * Returns the path of a key that shows that the file is for Swarm. A key that Compose ignores or
+   * refuses is proof. A key that both honour but that is rare in Compose files counts unless there
+   * is also a Compose-only key. {@code deploy.resources} is common in both.
    */
   public static Optional<String> ofSwarm(JsonNode model) {
     return proofOfSwarm(model)
@@ -58,12 +58,12 @@ public final class FormatSigns {
         .or(() -> first(model, "volumes", volume -> among(volume, "x-cluster-spec")));
   }
 
-  /** Returns a key that only Compose honours. */
+  /** Returns the path of a key that only Compose honours. */
   public static Optional<String> ofCompose(JsonNode model) {
     return first(model, "services", FormatSigns::composeKey);
   }
 
-  /** Returns a key of a service's {@code deploy} that means nothing to Compose. */
+  /** Returns a key under a service's {@code deploy} that Compose ignores. */
   private static Optional<String> swarmKey(JsonNode service) {
     JsonNode deploy = service.path("deploy");
     return among(deploy, "placement", "update_config", "rollback_config", "endpoint_mode")
@@ -85,14 +85,14 @@ public final class FormatSigns {
         .map("deploy."::concat);
   }
 
-  /** Whether these are only labels that a plan advises, which must not change a file's meaning. */
+  /** Whether all are data labels that Skep itself suggests, which must not change the format. */
   static boolean areAboutData(Collection<String> labels) {
     return !labels.isEmpty()
         && Set.of(DataHosts.LABEL, DataPolicy.LABEL, DataPolicy.SHARE_LABEL, AnonymousVolumes.LABEL)
             .containsAll(labels);
   }
 
-  /** Whether a text asks for something of the service, node or task, as Swarm's templates do. */
+  /** Whether the text has a Swarm template that refers to the service, node or task. */
   static boolean hasSwarmTemplate(String text) {
     return SWARM_TEMPLATE.matcher(text).find();
   }
@@ -111,8 +111,8 @@ public final class FormatSigns {
   }
 
   /**
-   * Whether it is written for Swarm, and all it has of Compose are conditions in {@code
-   * depends_on}. A deployment honours those in a stack file, too.
+   * Whether the file is written for Swarm, and its only Compose feature is conditions in {@code
+   * depends_on}, which Skep honours in stack files too.
    */
   static boolean isOrderedStack(JsonNode model) {
     return hasConditions(model)
@@ -179,7 +179,7 @@ public final class FormatSigns {
     return Stream.of(keys).filter(key -> says(object.path(key))).findFirst();
   }
 
-  /** The tools print empty sections of their own, such as {@code placement}. */
+  /** Whether a value has content. Docker's tools add empty sections, such as placement. */
   private static boolean says(JsonNode value) {
     return value.isContainerNode()
         ? value.valueStream().anyMatch(FormatSigns::says)

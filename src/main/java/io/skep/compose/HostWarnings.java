@@ -1,12 +1,10 @@
 package io.skep.compose;
 
-/**
- * Warns of what works on the bridges of Compose, which the host is part of, and not on overlays.
- */
+/** Warns of Compose setups that work on a bridge, which includes the host, but not on overlays. */
 final class HostWarnings {
   private HostWarnings() {}
 
-  /** Checks a service that has overlay networks, and no other way out. */
+  /** Warns an overlay-only service with NET_ADMIN that its default route is not on eth0. */
   static void ofDefaultRoute(Value service) {
     Value added = service.get("cap_add");
     if (service.get("privileged").flag()) {
@@ -17,7 +15,7 @@ final class HostWarnings {
     }
   }
 
-  /** Checks a service in the host's network. A proxy there calls the addresses that it inspects. */
+  /** Warns of a docker.sock mount: a proxy would dial overlay addresses, unreachable here. */
   static void ofHostNetwork(Value service) {
     if (service.get("volumes").items().stream()
         .anyMatch(mount -> mount.get("source").text().endsWith("/docker.sock"))) {

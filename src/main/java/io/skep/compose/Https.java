@@ -16,7 +16,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/** Converts the key {@code x-skep-https} of services into Traefik's labels and network. */
+/** Converts a service's {@code x-skep-https} key into Traefik labels and the proxy's network. */
 final class Https {
   private static final int MAX_DOMAINS_PER_SERVICE = 100;
   private static final int MAX_DOMAIN_LENGTH = 253;
@@ -25,8 +25,6 @@ final class Https {
   private static final Pattern ENTRY = Pattern.compile("([^:/]+):(\\d{1,5})");
 
   private final Project project;
-
-  /** The key of the service that has each domain. */
   private final Map<String, String> owners = new HashMap<>();
 
   Https(Project project) {
@@ -34,8 +32,8 @@ final class Https {
   }
 
   /**
-   * Adds the labels for the domains of a service, and returns its networks with that of the proxy.
-   * The service has no alias there, so that {@code web} never leads to another stack's service.
+   * Adds the labels for a service's domains, and returns its networks plus the proxy's. The service
+   * gets no alias there, so that {@code web} never resolves to another stack's service.
    */
   List<NetworkAttachment> read(
       Value service, Map<String, String> labels, List<NetworkAttachment> networks) {
@@ -86,7 +84,7 @@ final class Https {
     TraefikRouters.labels(domain, port, hasVirtualIp).forEach(labels::putIfAbsent);
   }
 
-  /** Returns a domain as DNS has it; empty for a wildcard, an IP address or any other text. */
+  /** Returns the domain in lower-case ASCII; empty for a wildcard, IP address or other text. */
   private static String domain(String text) {
     try {
       String name =

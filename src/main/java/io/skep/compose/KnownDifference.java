@@ -5,10 +5,10 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * Every way in which a Compose file means something else under Skep than under {@code docker
- * compose up}. The plan's warnings and refusals and the tables in {@code
- * docs/reference/compose-files.md} and {@code compatibility.md} are made from this list. {@code
- * InspectLikeComposeTest} runs every key under both, and fails on any other difference.
+ * Every way in which a Compose file behaves differently under Skep than under {@code docker compose
+ * up}. The warnings and errors of a deployment plan and the tables in {@code
+ * docs/reference/compose-files.md} and {@code compatibility.md} are generated from this list.
+ * {@code InspectLikeComposeTest} runs every key under both, and fails on any other difference.
  */
 public enum KnownDifference {
   BUILD(
@@ -299,16 +299,16 @@ public enum KnownDifference {
       "container.Config.Cmd",
       "container.Config.Entrypoint");
 
-  /** What the plan does about a difference. */
+  /** How a deployment plan reports a difference. */
   public enum Verdict {
     REFUSED,
     /** The key has no effect, with a warning. */
     IGNORED,
-    /** The same, and the service does the same without the key. */
+    /** The key has no effect, and the service behaves the same without it; a minor warning. */
     HARMLESS,
-    /** The key has another effect, with a warning. */
+    /** The key has a different effect, with a warning. */
     WARNED,
-    /** It concerns every stack, or changes nothing for a service, so only the manual has it. */
+    /** Only in the manual, because it affects every stack or changes nothing for a service. */
     SILENT
   }
 
@@ -348,33 +348,26 @@ public enum KnownDifference {
     return new Subject(Verdict.SILENT, keys);
   }
 
-  /** Returns what the plan does about it. */
   public Verdict verdict() {
     return verdict;
   }
 
-  /**
-   * Returns the keys that cause it, as paths in the specification's schema; none if it concerns
-   * every stack.
-   */
+  /** The keys that cause it, as paths in the Compose schema; none if it affects every stack. */
   public List<String> keys() {
     return words(keys);
   }
 
-  /** Returns the values for which the keys cause it, in words; empty for all values. */
+  /** Describes the values for which the keys cause the difference; empty for all values. */
   public String when() {
     return when;
   }
 
-  /** Returns the reason or the remedy, as the plan words it. */
+  /** The reason or remedy that is shown to the user. */
   public String text() {
     return text;
   }
 
-  /**
-   * Returns what it changes in the output of {@code docker inspect}, as {@code KIND.PATH} or {@code
-   * KIND.PATH=VALUE}. A star matches any text.
-   */
+  /** The {@code docker inspect} fields that differ, as KIND.PATH[=VALUE]; * matches any text. */
   public List<String> fields() {
     return words(fields);
   }
@@ -383,7 +376,7 @@ public enum KnownDifference {
     return text.isEmpty() ? List.of() : List.of(text.split(" "));
   }
 
-  /** Returns the entry for a key that the conversion has not read, by the key's last part. */
+  /** Returns the entry for a key that no converter has read, matched by its last segment. */
   static Optional<KnownDifference> ofUnread(String key) {
     return Stream.of(values())
         .filter(each -> each.verdict() != Verdict.WARNED && each.verdict() != Verdict.SILENT)

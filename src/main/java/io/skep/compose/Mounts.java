@@ -18,7 +18,7 @@ import java.util.Objects;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** Converts {@code volumes}, {@code tmpfs} and {@code shm_size}. */
+/** Converts a Compose service's {@code volumes}, {@code tmpfs} and {@code shm_size} to mounts. */
 final class Mounts {
   private static final String SHARED_MEMORY = "/dev/shm";
   private static final long WRITABLE_BY_ALL = 01777;
@@ -48,7 +48,7 @@ final class Mounts {
     return mounts;
   }
 
-  /** A local volume comes into being only by being mounted. */
+  /** Skips the local volumes that no service mounts, because only a mount creates one. */
   void skipUnused() {
     project.model().get("volumes").entries().stream()
         .filter(volume -> !used.contains(volume.key()) && !ClusterVolumes.is(volume))
@@ -56,7 +56,8 @@ final class Mounts {
   }
 
   /**
-   * Of two mounts with one target Compose keeps the later. Swarm's refusal suits only unequal ones.
+   * Adds a mount. It replaces an earlier one with the same target, as in Compose; in a stack file,
+   * only an identical one, so that Swarm's check still refuses conflicting mounts.
    */
   private void add(List<Mount> mounts, Mount mount, Value origin) {
     if (mounts.removeIf(
@@ -142,7 +143,7 @@ final class Mounts {
     Map<String, String> labels = options.get("labels").mapping();
     labels.putAll(project.labels(declared));
     if (project.hasNewRules() && !project.name(declared).equals(project.scoped(declared.key()))) {
-      // Nodes derive this label from the name, which then lacks the key.
+      // Nodes normally derive this label from the name, but a custom name does not have the key.
       labels.put(ComposeLabels.VOLUME, declared.key());
     }
     LogDriver driver =
@@ -158,8 +159,8 @@ final class Mounts {
   }
 
   private @Nullable BindOptions bindOptions(Value volume, Value bind) {
-    // Compose creates a missing source unless the key is false; Skep 0.4.0 also needed a section
-    // "bind". A socket is never created, as a directory in its place would block its server.
+    // Compose creates a missing source unless the key is false; Skep 0.4.0 also required a "bind"
+    // section. Never create a socket's path, because a directory there would block its server.
     Value creates = bind.get("create_host_path");
     boolean isCreated =
         (creates.isSet() ? creates.flag() : bind.isSet() || project.hasNewRules())

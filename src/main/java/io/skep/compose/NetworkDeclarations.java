@@ -14,14 +14,14 @@ import java.util.Set;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** Converts the top-level networks. */
+/** Converts the top-level networks of a Compose file into requests to create overlay networks. */
 final class NetworkDeclarations {
   private static final String OF_BRIDGE = "com.docker.network.bridge.";
 
   private final Project project;
   private final Value declarations;
 
-  /** The fixed addresses by the keys of network and service. */
+  /** The fixed IPv4 addresses, by network key and then service key. */
   private final Map<String, Map<String, String>> fixed = new HashMap<>();
 
   NetworkDeclarations(Project project) {
@@ -29,7 +29,7 @@ final class NetworkDeclarations {
     this.declarations = project.model().get("networks");
   }
 
-  /** Keeps the swarm from giving a service's address to another. */
+  /** Reserves a service's fixed address, so that the swarm does not assign it to another. */
   void reserve(String network, String service, Value address) {
     Value declared = declarations.get(network);
     if (declared.get("external").flag()) {
@@ -46,7 +46,7 @@ final class NetworkDeclarations {
     others.put(service, address.text());
   }
 
-  /** Accepts the IPv6 address that a service with this IPv4 address gets anyway. */
+  /** Refuses an IPv6 address other than the one that Skep derives from the IPv4 address. */
   void requireMatch(String network, Value ipv4, Value ipv6) {
     List<Value> pools = declarations.get(network).get("ipam").get("config").items();
     boolean isKnown =
@@ -73,7 +73,7 @@ final class NetworkDeclarations {
             .isPresent();
   }
 
-  /** Returns the networks to create for these keys. */
+  /** Returns the networks to create, given the keys of those that services use. */
   List<NetworkRequest> requests(Set<String> used) {
     declarations.entries().stream()
         .filter(network -> !used.contains(network.key()))
@@ -111,7 +111,7 @@ final class NetworkDeclarations {
         null,
         ipam(network),
         network.get("internal").flag(),
-        // Plain containers can join any network of Compose.
+        // Under Compose, standalone containers can join any network.
         network.get("attachable").flag() || project.isCompose(),
         false,
         network.get("enable_ipv6").flag(),
@@ -135,7 +135,7 @@ final class NetworkDeclarations {
     return driver.textOr("overlay");
   }
 
-  /** Most options of a bridge close something in, which an overlay network would not do. */
+  /** Drops bridge options, and refuses those that restrict traffic: an overlay would not. */
   private Map<String, String> options(Value options) {
     Map<String, String> kept = options.mapping();
     for (Value option : options.entries()) {

@@ -11,7 +11,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Stream;
 
-/** Converts the networks of services. */
+/** Converts the {@code networks} and {@code network_mode} of the services in a Compose file. */
 final class Networks {
   private static final Set<String> BUILT_IN = Set.of("default", "bridge", "host", "none");
 
@@ -28,7 +28,7 @@ final class Networks {
     this.aliases = new Aliases(project);
   }
 
-  /** Returns the networks of the swarm that a service joins; others go into its options. */
+  /** Returns a service's swarm networks, and adds its host-local ones to the options. */
   List<NetworkAttachment> attachments(Value service, Options options) {
     Value mode = service.get("network_mode");
     if (!mode.text().isEmpty() && project.isCompose()) {
@@ -51,7 +51,7 @@ final class Networks {
         .toList();
   }
 
-  /** Whether the service reaches the outside through its node's gateway network. */
+  /** Whether the service's outbound traffic goes through its node's gateway network. */
   private boolean leavesByGateway(Value service) {
     return joined(service).stream().noneMatch(each -> isLocal(each.key())) && !isClosedIn(service);
   }
@@ -61,7 +61,7 @@ final class Networks {
         .allMatch(each -> declared.get(each.key()).get("internal").flag());
   }
 
-  /** Whether the service runs in the stack's networks already, whatever its file says. */
+  /** Whether the service is already deployed from a stack file, which ignores network_mode. */
   private boolean isDeployed(Value service) {
     return project.format() == FileFormat.STACK
         && !project.deployed().isOfCompose()
@@ -77,7 +77,7 @@ final class Networks {
     if (name.equals("none")) {
       options.put(ContainerOption.NETWORK, mode, name);
     } else if (name.contains(":")) {
-      // Sharing has set the option. The engine refuses these keys beside it.
+      // The Sharing class sets the option. The engine refuses these keys with a shared network.
       Stream.of("ports", "expose", "hostname", "dns", "extra_hosts")
           .map(service::get)
           .filter(key -> !key.isBlank())
@@ -154,14 +154,14 @@ final class Networks {
     return project.isCompose() && !network.get("ipv4_address").text().isEmpty();
   }
 
-  /** For Compose, an external network is one of the host's engine. */
+  /** Whether a network is external and not in the swarm, and so belongs to the host's engine. */
   private boolean isLocal(String key) {
     return project.isCompose()
         && declared.get(key).get("external").flag()
         && !project.deployed().swarm().hasNetwork().test(project.network(declared.get(key)));
   }
 
-  /** Whether the networks of a service work only while it stays on one node. */
+  /** Whether a service's networks work only while it stays on one node. */
   boolean bindsToHost(Value service) {
     if (!project.isCompose()) {
       return false;
@@ -173,8 +173,8 @@ final class Networks {
   }
 
   /**
-   * Whether the engine would publish the ports of a service; says why if not. In a swarm, they
-   * would also open a way out of internal networks.
+   * Whether Compose would publish a service's ports; warns if not. Publishing them anyway would, in
+   * a swarm, also open a route out of internal networks.
    */
   boolean publishes(Value service) {
     Value ports = service.get("ports");
@@ -193,7 +193,7 @@ final class Networks {
     return true;
   }
 
-  /** Returns the networks to create for the attachments so far. */
+  /** Returns the networks to create for the attachments converted so far. */
   List<NetworkRequest> used() {
     return declarations.requests(used);
   }

@@ -4,7 +4,7 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** Leaves out what is empty, as the Docker CLI does when it sends a spec. */
+/** Turns empty collections into null, so that a spec omits them as the Docker CLI does. */
 final class Omitted {
   private Omitted() {}
 

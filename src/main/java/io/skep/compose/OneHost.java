@@ -14,8 +14,8 @@ import java.util.TreeSet;
 import java.util.stream.Stream;
 
 /**
- * Keeps services on one node that rely on Compose's single host: those that share namespaces or
- * volumes, and those with a fixed address or a network of the host.
+ * Pins services to one node if they rely on Compose's single host: those that share namespaces or
+ * volumes, and those with a fixed address or a host-local network.
  */
 final class OneHost {
   private static final String BY_NAME = "node.hostname==";
@@ -46,7 +46,7 @@ final class OneHost {
     }
   }
 
-  /** Returns the constraints of a service. A global one has what it needs on every node. */
+  /** Returns a service's placement constraints. A group with a global service is not pinned. */
   List<String> constraints(Value service) {
     List<String> all = new ArrayList<>(declared(service.key()).toList());
     Set<String> group = groups.get(service.key());
@@ -84,7 +84,7 @@ final class OneHost {
     return constraint.matches("\\s*node\\.(id|hostname)\\s*==.*");
   }
 
-  /** They stay where they are, since their data are there. */
+  /** Picks the group's host: by label, else where it already is, because its data is there. */
   private Optional<String> host(Set<String> group) {
     SwarmFacts swarm = project.deployed().swarm();
     List<String> names = group.stream().map(project::service).toList();

@@ -12,7 +12,10 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 
-/** Collects the container options of one service of a Compose file, which become labels. */
+/**
+ * Collects the Compose keys of one service for which a Swarm spec has no field, such as privileged.
+ * They become container labels, which the agent applies.
+ */
 final class Options {
   private static final Pattern EXPOSED =
       Pattern.compile("(\\d{1,5})(?:-(\\d{1,5}))?(?:/(tcp|udp|sctp))?");
@@ -20,7 +23,7 @@ final class Options {
 
   private final Map<ContainerOption, String> values = new EnumMap<>(ContainerOption.class);
 
-  /** Reads the keys that need nothing but their own value. */
+  /** Reads the keys that do not depend on other services. */
   void read(Project project, Value service) {
     if (service.get("privileged").flag()) {
       put(ContainerOption.PRIVILEGED, service.get("privileged"), "true");
@@ -65,7 +68,7 @@ final class Options {
     put(ContainerOption.PULL, policy, word);
   }
 
-  /** It opens nothing, but proxies such as Traefik choose the port by it. */
+  /** Sets the exposed ports, which open nothing but tell proxies like Traefik the port. */
   private void expose(Project project, Value service) {
     Value list = service.get("expose");
     Set<String> ports = new LinkedHashSet<>();
@@ -83,8 +86,8 @@ final class Options {
     }
     if ((project.hasNewRules() || !service.get("labels").isBlank())
         && service.get("network_mode").isBlank()) {
-      // The engine does not learn of ports in the routing mesh. Skep 0.4.0 told it only if the
-      // service had labels, but some proxies are configured by variables.
+      // Also expose the targets of published ports, because the engine does not see the routing
+      // mesh. Skep 0.4.0 did so only for services with labels, but some proxies use variables.
       for (Value port : service.get("ports").items()) {
         ports.add(
             port.get("target").count()
@@ -113,7 +116,7 @@ final class Options {
     }
   }
 
-  /** Adds to an option that is a list. */
+  /** Appends an item to an option that is a comma-separated list. */
   void add(ContainerOption option, Value origin, String item) {
     String before = values.get(option);
     put(option, origin, before == null || !option.takes(item) ? item : before + "," + item);

@@ -1,11 +1,11 @@
 package io.skep.compose;
 
-/** The keys by which a client describes the file of a secret or config, beside its content. */
+/** Extension keys with which the CLI describes the source file of a secret or config. */
 public final class PayloadFile {
-  /** Is true if the file's owner may execute it. */
+  /** True if the file's owner may execute it. */
   public static final String EXECUTABLE = "x-skep-executable";
 
-  /** Says why no content is sent, as in "is empty". A swarm could not store it. */
+  /** Why the content was not sent, such as "is empty"; set if a swarm cannot store the file. */
   public static final String UNSENT = "x-skep-unsent";
 
   private PayloadFile() {}

@@ -20,7 +20,7 @@ import java.util.TreeMap;
 import java.util.function.BiFunction;
 import java.util.stream.Stream;
 
-/** Converts secrets and configs, and the references of services to them. */
+/** Converts the secrets and configs (payloads) of a Compose file, and the references to them. */
 final class Payloads {
   private static final long READABLE_BY_ALL = 0444;
   private static final long EXECUTABLE_BY_ALL = 0555;
@@ -75,12 +75,12 @@ final class Payloads {
     declared.skip();
   }
 
-  /** Compose mounts every file from the host, and Skep those that a swarm cannot store. */
+  /** Whether the file is bind-mounted, as under Compose, because a swarm cannot store it. */
   private static boolean isMounted(Project project, Value declared) {
     return project.hasNewRules() && declared.has(PayloadFile.UNSENT);
   }
 
-  /** Returns the bind mounts that take the place of some secrets and configs of a service. */
+  /** Returns the bind mounts for a service's secrets and configs that a swarm cannot store. */
   static List<Mount> mountsOf(Project project, Value service) {
     List<Mount> mounts = new ArrayList<>();
     for (String section : List.of("secrets", "configs")) {
@@ -121,7 +121,7 @@ final class Payloads {
   }
 
   static List<SecretReference> secretsOf(Project project, Value service) {
-    // Compose, whose models have no version, spells out the default target.
+    // Compose, whose output has no version key, expands the default target to a full path.
     String implied = project.model().has("version") ? "" : SECRETS;
     return stored(
             project,
@@ -144,7 +144,7 @@ final class Payloads {
         .toList();
   }
 
-  /** Returns the references of a service to the objects of the swarm, made from file and name. */
+  /** Returns a service's references to the secrets or configs that the swarm stores. */
   private static <T> Stream<T> stored(
       Project project,
       String section,

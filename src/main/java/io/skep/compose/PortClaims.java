@@ -12,19 +12,18 @@ import java.util.OptionalLong;
 import java.util.stream.LongStream;
 
 /**
- * Knows which service of a Compose file has which published port, and chooses the port of a range.
- * Compose takes one free port of a range, where a stack file publishes them all.
+ * Tracks which service of a Compose file owns each published port, and picks a port from a range:
+ * Compose publishes one free port of a range, whereas a stack file publishes all.
  */
 final class PortClaims {
   private record Port(long number, String protocol) {}
 
-  /** The service is given by its full name. */
   private record Claim(String service, long target, boolean inHostMode) {}
 
   private final Project project;
   private final Map<Port, Claim> claims = new HashMap<>();
 
-  /** Enters the single ports of the model, and then those of the deployed services. */
+  /** Claims the file's single ports first, and then the ports of the deployed services. */
   PortClaims(Project project, Networks networks) {
     this.project = project;
     if (!project.hasNewRules()) {
@@ -43,7 +42,7 @@ final class PortClaims {
     if (published.text().matches("[1-9]\\d{0,4}")) {
       Claim own = claim(service, item);
       Claim first = claims.computeIfAbsent(port(item, Long.parseLong(published.text())), _ -> own);
-      // Two services may have a port in host mode, on different nodes.
+      // Two services may share a port in host mode, because they can be on different nodes.
       if (!first.service().equals(own.service()) && !(first.inHostMode() && own.inHostMode())) {
         published.refuse("not that of " + first.service(), KnownDifference.SHARED_PORT);
       }
@@ -59,7 +58,7 @@ final class PortClaims {
     }
   }
 
-  /** Returns the port of a range that the service has already, or else the first free one. */
+  /** Returns the port in the range that the service already has, or else the first free one. */
   OptionalLong choose(Value service, Value item, int first, int last) {
     Claim own = claim(service, item);
     OptionalLong chosen =

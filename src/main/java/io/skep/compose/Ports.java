@@ -18,7 +18,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 
-/** Converts the ports of a stack's services, and their addresses into service labels. */
+/** Converts the {@code ports} in a Compose file, and their host addresses into service labels. */
 final class Ports {
   static final int LAST = 65_535;
   private static final int MOST = 3 * LAST;
@@ -34,7 +34,7 @@ final class Ports {
     this.claims = new PortClaims(project, networks);
   }
 
-  /** Counts the ports of a service without converting them, and a range as all of its ports. */
+  /** Counts a service's ports without converting them; a range counts as all of its ports. */
   static long count(JsonNode service) {
     return service
         .path("ports")
@@ -50,7 +50,7 @@ final class Ports {
         .sum();
   }
 
-  /** Returns the ports of a service, and adds the labels for their addresses. */
+  /** Returns a service's ports, and adds the labels for their host addresses. */
   List<PortConfig> read(Value service, Map<String, String> labels) {
     Value list = service.get("ports");
     PublishLabels own = PublishLabels.of(labels);
@@ -151,7 +151,7 @@ final class Ports {
       list.refuse(
           String.join(" and ", ofPicked), "one address for all ports that name no published port");
     }
-    // Only the label for all ports covers those that the swarm picks.
+    // A port that the swarm picks has no number yet, so only the label for all ports covers it.
     String general = ofPicked.stream().findFirst().orElse(anywhere);
     Map<String, String> labels = new TreeMap<>();
     byProtocol.forEach((protocol, ports) -> addRanges(labels, protocol, ports));

@@ -8,7 +8,10 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** A model, and the stack that it is read for. */
+/**
+ * The context of one conversion: a Compose file's model (its normalized JSON), the name and current
+ * state of the target stack, and the format and release rules to apply.
+ */
 record Project(String stack, Value model, FileFormat format, DeployedStack deployed, Rules rules) {
   private static final int MAX_PAYLOAD_NAME_LENGTH = 64;
 
@@ -16,12 +19,11 @@ record Project(String stack, Value model, FileFormat format, DeployedStack deplo
     this(stack, model, format, deployed, Rules.of(deployed.swarm()));
   }
 
-  /** Whether this is a Compose file, and gets what has changed since Skep 0.4.0. */
+  /** Whether the format is Compose, with the conversion rules of Skep 0.5.0 and later. */
   boolean hasNewRules() {
     return isCompose() && rules == Rules.OF_0_5;
   }
 
-  /** Returns the spec that a service of the model has in the swarm. */
   Optional<ServiceSpec> present(Value service) {
     return Optional.ofNullable(deployed.services().get(service(service.key())));
   }
@@ -30,7 +32,6 @@ record Project(String stack, Value model, FileFormat format, DeployedStack deplo
     return stack + "_" + key;
   }
 
-  /** Returns the full name of a service. */
   String service(String key) {
     return isCompose() ? ComposeService.fullName(stack, key) : scoped(key);
   }
@@ -40,8 +41,8 @@ record Project(String stack, Value model, FileFormat format, DeployedStack deplo
   }
 
   /**
-   * Whether a service has Compose's rules for restarts, health checks and templates. One that asks
-   * for rolling updates, another mode or automation relies on Swarm's.
+   * Whether a service follows Compose for restarts, health checks and templates. A service with
+   * rolling updates, another mode, or deploy labels for automation follows Swarm instead.
    */
   boolean hasComposeRules(Value service) {
     Value deploy = service.get("deploy");
@@ -52,7 +53,7 @@ record Project(String stack, Value model, FileFormat format, DeployedStack deplo
             || FormatSigns.areAboutData(deploy.get("labels").mapping().keySet()));
   }
 
-  /** Whether a service is written with a swarm in mind. */
+  /** Whether a service is evidently written for a swarm. */
   boolean isForSwarm(Value service) {
     Value deploy = service.get("deploy");
     return !hasComposeRules(service)
@@ -60,7 +61,7 @@ record Project(String stack, Value model, FileFormat format, DeployedStack deplo
         || !deploy.get("placement").isBlank();
   }
 
-  /** Returns the full name of a network, volume, secret or config. */
+  /** Returns the full name of a declared network, volume, secret or config. */
   String name(Value declared) {
     Value name = declared.get("name");
     if (declared.get("external").flag()) {
@@ -70,10 +71,7 @@ record Project(String stack, Value model, FileFormat format, DeployedStack deplo
     return generated ? scoped(declared.key()) : name.textOr(scoped(declared.key()));
   }
 
-  /**
-   * Returns the full name of a network. Unlike one of a host, one of the swarm has no dot and a
-   * limited length.
-   */
+  /** Returns a network's full name. Swarm networks allow no dots and limit the length. */
   String network(Value declared) {
     String name = name(declared);
     String prefix = name.startsWith(scoped("")) ? scoped("") : "";
@@ -87,14 +85,14 @@ record Project(String stack, Value model, FileFormat format, DeployedStack deplo
         : name;
   }
 
-  /** Returns the full name of a secret or config. */
+  /** Returns the full name of a secret or config, shortened to fit the length limit. */
   String payload(Value declared) {
     return isCompose() && !declared.get("external").flag()
         ? ComposeService.shortened(name(declared), MAX_PAYLOAD_NAME_LENGTH)
         : name(declared);
   }
 
-  /** Returns the declaration that a service refers to. */
+  /** Returns the top-level declaration that a service refers to; reports it if missing. */
   Value declared(String section, String key, Value reference) {
     if (!model.get(section).has(key)) {
       reference.refuse(
@@ -103,14 +101,14 @@ record Project(String stack, Value model, FileFormat format, DeployedStack deplo
     return model.get(section).get(key);
   }
 
-  /** Returns the labels of an object, with that of the stack. */
+  /** Returns an object's labels, plus the stack's namespace label. */
   Map<String, String> labels(Value owner) {
     Map<String, String> labels = owner.get("labels").mapping();
     labels.put(StackSpec.NAMESPACE, stack);
     return labels;
   }
 
-  /** Whether to honour a key that {@code docker stack deploy} passes over; warns if not. */
+  /** Whether to honour a key that {@code docker stack deploy} ignores; warns if not. */
   boolean honours(Value value) {
     if (format == FileFormat.STACK && !value.isBlank()) {
       value.ignore("docker stack deploy does the same; --read-as compose honours it");

@@ -5,7 +5,7 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Converts the restart policy of a service. */
+/** Converts the restart policy of a service in a Compose file. */
 final class Restarts {
   private static final RestartPolicy NEVER = new RestartPolicy("none", null, null, null);
   private static final RestartPolicy ON_FAILURE = new RestartPolicy("on-failure", null, 0L, null);
@@ -46,8 +46,8 @@ final class Restarts {
   }
 
   /**
-   * Compose restarts nothing unless it is told to. What may be a seed or a migration must not run
-   * twice, not even after a failure; what is evidently a server comes back after one.
+   * Returns the policy for a service that sets none. Compose never restarts such a service, and a
+   * seed or migration job must not run twice, so only an evident server restarts on failure.
    */
   private static RestartPolicy usual(boolean isServer, Value restart) {
     if (isServer) {

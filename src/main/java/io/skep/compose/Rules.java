@@ -5,23 +5,23 @@ import io.skep.model.spec.ComposeService;
 import io.skep.model.spec.ServiceSpec;
 
 /**
- * The releases that convert the same Compose file into different specs. An upgrade must restart no
- * service, so a change of the conversion asks {@link Project#hasNewRules}, and the earlier result
- * stays available to compare with the deployed service.
+ * Versions of the Compose conversion, named after the Skep release that introduced them. An upgrade
+ * must not restart services, so every change to the conversion is guarded by {@link
+ * Project#hasNewRules}, and the old result stays available to compare with a deployed service.
  */
 enum Rules {
   OF_0_4,
   OF_0_5;
 
-  /** The value of {@link ComposeService#RULES_LABEL}. */
+  /** The value of {@link ComposeService#RULES_LABEL} on services converted with 0.5 rules. */
   static final String LABEL_VALUE = "0.5.0";
 
-  /** Returns the newest that all managers and nodes of a swarm know. */
+  /** Returns the newest rules that all managers and nodes of a swarm support. */
   static Rules of(SwarmFacts swarm) {
     return swarm.features().test(Feature.COMPOSE_RULES) ? OF_0_5 : OF_0_4;
   }
 
-  /** Returns those that have made a deployed service. */
+  /** Returns the rules with which a deployed service was converted. */
   static Rules of(ServiceSpec deployed) {
     return deployed.label(ComposeService.RULES_LABEL).isPresent() ? OF_0_5 : OF_0_4;
   }

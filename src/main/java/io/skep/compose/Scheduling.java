@@ -17,7 +17,7 @@ import java.util.List;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** Converts what a service asks of its nodes. */
+/** Converts the resource limits, reservations and placement of a service in a Compose file. */
 final class Scheduling {
   private static final long MOST_CPUS = 1_000_000;
   private static final long DEFAULT_PERIOD_MICROS = 100_000;
@@ -47,8 +47,9 @@ final class Scheduling {
   }
 
   /**
-   * Whether reservations set CPUs and memory aside on a node. Compose sets nothing aside, so its
-   * files may ask for more than a host has. A deployed service that has them set aside keeps that.
+   * Whether the scheduler reserves the service's CPUs and memory on a node. Compose reserves
+   * nothing, so its files may ask for more than a host has. A deployed service that already has
+   * reservations keeps them.
    */
   private static boolean isScheduledByReservations(Project project, Value service) {
     return !project.hasNewRules()
@@ -63,7 +64,7 @@ final class Scheduling {
             .isPresent();
   }
 
-  /** Compose limits the sum of memory and swap, and a spec the swap alone. */
+  /** Converts Compose's limit on memory plus swap into the spec's limit on swap alone. */
   private static @Nullable Long swap(Value sum, long memory) {
     if (sum.text().equals("-1")) {
       return memory > 0 ? Long.valueOf(-1) : null;

@@ -14,7 +14,7 @@ import java.util.Map;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/** Converts capabilities and security options. */
+/** Converts the capabilities and security options of a service in a Compose file. */
 final class Security {
   private static final Pattern SUPPORTED =
       Pattern.compile(

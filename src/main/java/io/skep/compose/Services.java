@@ -23,7 +23,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 
-/** Converts the services of a model. */
+/** Converts the services of a Compose file into service specs. */
 final class Services {
   private final Project project;
   private final Networks networks;
@@ -60,7 +60,7 @@ final class Services {
   }
 
   private ServiceSpec spec(Value service, Dependencies dependencies) {
-    // Compose has applied these, and still prints them.
+    // Compose has already applied these keys, but still prints them.
     service.get("profiles").skip();
     service.get("label_file").skip();
     if (project.service(service.key()).length() < project.scoped(service.key()).length()) {
@@ -107,7 +107,7 @@ final class Services {
             deploy.get("endpoint_mode").oneOf("vip", "dnsrr"), Omitted.ifEmpty(published)));
   }
 
-  /** The command builds before it sends the model, and then names the node that has the images. */
+  /** Returns the image name. With --build, x-skep-images names the node that has the build. */
   private String image(Value service) {
     Value build = service.get("build");
     build.skip();

@@ -6,14 +6,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/** Converts the keys by which a service of a Compose file shares with another container. */
+/** Converts the Compose keys that share another container's namespaces or volumes. */
 record Sharing(Project project) {
-  /**
-   * A container that a service refers to.
-   *
-   * @param service the key of its service; empty if it is outside of the stack
-   * @param value as a container option has it
-   */
+  /** A reference to another container. The service key is empty if it is outside the stack. */
   record Reference(Value origin, ContainerOption option, String service, String value) {}
 
   List<Reference> references(Value service) {

@@ -8,14 +8,14 @@ import java.util.Set;
 import java.util.function.Predicate;
 
 /**
- * What the meaning of a Compose file depends on in a swarm.
+ * The facts about a swarm that affect how a Compose file is converted.
  *
- * @param features those that its format allows
- * @param defaults those that it has
- * @param hasNetwork whether it has a network with a name
- * @param hosts the host names of its nodes; first the one for services that must stay on one node
- * @param hostOf where a task of each service of the stack runs, by the service's full name
- * @param ports those that services outside of the stack publish
+ * @param features whether the swarm's data format version allows a feature
+ * @param defaults whether the swarm has adopted a newer default behaviour
+ * @param hasNetwork whether a network with the given name exists
+ * @param hosts the nodes' host names; the first is the default for services that must be pinned
+ * @param hostOf the host of a task of each service of the stack, by full service name
+ * @param ports the ports that services outside the stack publish
  */
 public record SwarmFacts(
     Predicate<Feature> features,
@@ -28,7 +28,6 @@ public record SwarmFacts(
   public static final SwarmFacts ANY =
       new SwarmFacts(_ -> true, _ -> true, _ -> true, List.of(), Map.of(), Set.of());
 
-  /** Copies the collections. */
   public SwarmFacts {
     hosts = List.copyOf(hosts);
     hostOf = Map.copyOf(hostOf);

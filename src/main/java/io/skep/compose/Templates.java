@@ -8,13 +8,13 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keeps nodes from taking the texts of one service for templates. Compose has none, and programs
- * take their own from variables.
+ * Escapes the strings of a Compose service so that nodes do not expand them as Swarm templates.
+ * Compose has no templates, and programs often receive their own in environment variables.
  */
 record Templates(Project project, Value service) {
   private static final String ESCAPE = "{{\"{{\"}}";
 
-  /** Returns a text of a key in which nodes expand templates. */
+  /** Escapes a string in which nodes expand templates, unless it is meant for Swarm. */
   String text(Value origin, String text) {
     if (!text.contains("{{")) {
       return text;

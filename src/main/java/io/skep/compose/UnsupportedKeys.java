@@ -5,13 +5,13 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * Says what becomes of the keys that no other class has read. {@link KnownDifference} has those of
- * Compose files; this class adds what holds only for stack files.
+ * Reports the keys that no converter has read, as warnings or errors. {@link KnownDifference}
+ * covers files read as Compose; this class adds the cases for files read as stack files.
  */
 final class UnsupportedKeys {
   private static final String READ_AS_COMPOSE = "--read-as compose honours it";
 
-  /** Keys that a Compose file honours, and without which a stack's service does the same. */
+  /** Compose-only keys without which a stack's service behaves the same, with the reasons. */
   private static final Map<String, String> HARMLESS_IN_STACKS =
       Map.of(
           "container_name",
@@ -21,7 +21,7 @@ final class UnsupportedKeys {
           "pull_policy",
           KnownDifference.PULL_REFRESH.text());
 
-  /** Keys that a Compose file honours. Stack files may have them, and they have no effect there. */
+  /** Compose-only keys that are ignored in a stack file, with a warning. */
   private static final Set<String> IGNORED_IN_STACKS =
       Set.of(
           """
@@ -30,11 +30,11 @@ final class UnsupportedKeys {
       """
               .split("\\s+"));
 
-  /** Keys that a Compose file honours, and without which a stack's service would be wrong. */
+  /** Compose-only keys that a stack file must not have, since ignoring them breaks a service. */
   private static final Set<String> REFUSED_IN_STACKS =
       Set.of("volumes_from", "device_cgroup_rules", "runtime", "cgroup", "uts");
 
-  /** Refusals that are only warnings for a stack file, which promises no such effect. */
+  /** Errors that are only warnings in a stack file, where these keys promise no effect. */
   private static final Set<KnownDifference> MILDER_IN_STACKS =
       Set.of(
           KnownDifference.MAC_ADDRESS,
@@ -44,7 +44,7 @@ final class UnsupportedKeys {
 
   private static final String UNRESOLVED = "docker compose config resolves it";
 
-  /** Keys that a current Compose does not print, with their remedies. */
+  /** Keys that a current {@code docker compose config} does not print, with their remedies. */
   private static final Map<String, String> NOT_PRINTED =
       Map.of(
           "env_file",

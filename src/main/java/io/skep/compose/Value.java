@@ -21,8 +21,9 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A place in the model. It notes which keys below it were asked for, so that the others can be
- * named. A value of the wrong type is reported, and then reads as an absent one.
+ * A node in the JSON model of a Compose file, with its path for messages. It records which child
+ * keys were read, so that the others can be reported as unsupported. A value of the wrong type is
+ * reported as an error, and then reads as absent.
  */
 final class Value {
   private static final int SHOWN = 80;
@@ -66,7 +67,7 @@ final class Value {
     return json.isArray();
   }
 
-  /** Returns the keys of a mapping. They do not count as asked for. */
+  /** Returns the keys of a mapping, without marking them as read. */
   List<String> keys() {
     return json.propertyStream().map(Map.Entry::getKey).toList();
   }
@@ -75,7 +76,7 @@ final class Value {
     return json.has(name);
   }
 
-  /** Whether a list of NAME or NAME:ALIAS has a name. The list does not count as asked for. */
+  /** Whether a child list of NAME or NAME:ALIAS has the name. Does not mark the list as read. */
   boolean lists(String list, String name) {
     return json.path(list)
         .valueStream()
@@ -107,7 +108,7 @@ final class Value {
         .toList();
   }
 
-  /** Returns this value, or else another key's that means the same. */
+  /** Returns this value if set, else its synonym. Reports an error if the two disagree. */
   Value or(Value synonym, Function<Value, Long> meaning) {
     if (isSet() && synonym.isSet() && !meaning.apply(this).equals(meaning.apply(synonym))) {
       synonym.refuse("the same as " + path + ", or only one of the two");
@@ -194,7 +195,7 @@ final class Value {
     return bytes(json.asText());
   }
 
-  /** Reads a size within this value. As in Docker, every unit is a power of 1,024. */
+  /** Parses a size that is part of this value. As in Docker, units are powers of 1,024. */
   long bytes(String text) {
     Matcher size = SIZE.matcher(text.toLowerCase(Locale.ROOT));
     if (!expect(size.matches(), "a size such as 64m or 1g")) {
@@ -205,7 +206,7 @@ final class Value {
     return expect(bytes < 0x1p63, "a size below 8 EiB") ? (long) bytes : 0;
   }
 
-  /** Reads permissions, which the tools print as a number or as octal text. */
+  /** Parses file permissions, which Docker's tools print as a number or as octal text. */
   long mode() {
     return json.isTextual() ? mode(json.asText()) : number(0, 0xffff_ffffL);
   }
@@ -225,12 +226,12 @@ final class Value {
     findings.refuse(path, found + " (expected: " + expected + ")");
   }
 
-  /** Refuses this value for a known reason, with its remedy. */
+  /** Reports an error for a known difference from Compose, with its remedy. */
   void refuse(String expected, KnownDifference reason) {
     refuse(expected + "; " + reason.text());
   }
 
-  /** Tells the plan that this value causes a known difference. */
+  /** Reports that this value causes a known difference from Compose. */
   void report(KnownDifference difference) {
     switch (difference.verdict()) {
       case REFUSED -> refuse("no " + key(), difference);
@@ -241,12 +242,12 @@ final class Value {
     }
   }
 
-  /** Warns of a change in behaviour. Plans group equal texts, so leave the path out of it. */
+  /** Warns of a change in behaviour. Omit the path, because equal texts are grouped. */
   void warn(String text) {
     findings.warn(path, text);
   }
 
-  /** Like {@link #warn}, for what does not change what a service does. Plans show it last. */
+  /** Like {@link #warn}, for a finding that does not change behaviour; it is shown last. */
   void note(String text) {
     findings.note(path, text);
   }
@@ -256,7 +257,7 @@ final class Value {
     ignore(reason, this::warn);
   }
 
-  /** Like {@link #ignore}, for a value without which a service does the same. */
+  /** Like {@link #ignore}, for a value without which the service behaves the same. */
   void ignoreHarmless(String reason) {
     ignore(reason, this::note);
   }
@@ -268,23 +269,22 @@ final class Value {
     }
   }
 
-  /** Keeps the keys below this value from being reported. */
+  /** Prevents the keys below this value from being reported as unread. */
   void skip() {
     settled = true;
   }
 
-  /** Passes over a declaration that no service uses. */
   void skipUnused() {
     expect(isMapping(), "a mapping");
     skip();
   }
 
-  /** Whether the value asks for nothing: null, false or empty. */
+  /** Whether the value is absent, null, false or empty. */
   boolean isBlank() {
     return json.isContainerNode() ? json.isEmpty() : !isSet() || json.asText().matches("|false");
   }
 
-  /** Visits each key that nobody asked for, with the keys that were asked for beside it. */
+  /** Visits each key that was never read, along with the sibling keys that were. */
   void forEachUnread(BiConsumer<Value, Set<String>> visitor) {
     if (settled) {
       return;
@@ -304,7 +304,7 @@ final class Value {
     return isSet() && sound;
   }
 
-  /** Refusals are recorded, so they show nothing of the keys in which passwords are usual. */
+  /** Formats the value for an error. Errors are stored, so likely passwords are hidden. */
   private String shown() {
     if (!isSet()) {
       return "missing";
@@ -319,7 +319,7 @@ final class Value {
     return text.length() > SHOWN ? text.substring(0, SHOWN) + "..." : text;
   }
 
-  /** Compose doubles each dollar sign of its output, so that it can be read again. */
+  /** Unescapes dollar signs, which Compose doubles so that its output can be parsed again. */
   private static String literal(String text) {
     return text.replace("$$", "$");
   }

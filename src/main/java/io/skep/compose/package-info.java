@@ -1,4 +1,7 @@
-/** Converts the model that Docker's tools make of Compose files into the objects of a stack. */
+/**
+ * Converts the model of a Compose or stack file (the normalized JSON that Docker's tools print for
+ * it) into the services, networks, secrets, configs and volumes of a stack.
+ */
 @NullMarked
 package io.skep.compose;
 

@@ -12,12 +12,12 @@ import java.util.stream.LongStream;
 import java.util.stream.Stream;
 
 /**
- * Chooses the subnet of a bridge from the engine's pools. The engine's own choice spares only what
- * is on the host's links, and so cuts off what a gateway or a VPN leads to. Some engines also move
- * on to their next subnet each time.
+ * Chooses the subnet for a bridge network from the Docker engine's address pools. Left to itself,
+ * the engine avoids only directly attached subnets, so it may shadow one that is reached through a
+ * gateway or a VPN. Some engines also pick a different subnet each time.
  */
 public final class BridgeSubnet {
-  /** What an engine uses without the setting {@code default-address-pools}. */
+  /** The engine's pools when {@code default-address-pools} is not set. */
   private static final List<Pool> USUAL =
       List.of(
           new Pool("172.17.0.0/16", 16),
@@ -41,23 +41,18 @@ public final class BridgeSubnet {
     }
   }
 
-  /**
-   * A subnet for a bridge.
-   *
-   * @param gateway the host's address in it
-   * @param hides whether the host can no longer reach a part of some route
-   */
+  /** A bridge's subnet, the host's address in it, and whether it shadows part of a route. */
   public record Choice(String subnet, String gateway, boolean hides) {}
 
   private BridgeSubnet() {}
 
   /**
-   * Returns the first subnet that is not in use. If routes cover all, it is the first of those that
-   * only the widest route covers. Empty if all are on the host's links or in the engine.
+   * Returns the first unused subnet. If every candidate overlaps a route, prefers those that
+   * overlap only the widest route. Empty if all are directly attached or used by the engine.
    *
-   * @param pools {@code DefaultAddressPools} of the engine's information
-   * @param used the subnets of the engine's networks, and what the host reaches
-   * @param earlier the subnet that this bridge had before, which comes first; or empty
+   * @param pools {@code DefaultAddressPools} from the engine's {@code GET /info}
+   * @param used the subnets of the engine's networks, and the host's routes and peers
+   * @param earlier the bridge's previous subnet, which wins a tie; or empty
    */
   public static Optional<Choice> choose(JsonNode pools, List<HostRoute> used, String earlier) {
     List<Pool> configured =
@@ -84,7 +79,7 @@ public final class BridgeSubnet {
             .map(best -> choice(best.subnet(), best.harm() > 0));
   }
 
-  /** The length of the longest prefix that a subnet overlaps; 0 if there is none. */
+  /** The longest prefix length among the routes that the subnet overlaps; 0 if none. */
   private static int narrowestHidden(Prefix subnet, List<Prefix> routed) {
     return routed.stream().filter(subnet::overlaps).mapToInt(Prefix::bits).max().orElse(0);
   }

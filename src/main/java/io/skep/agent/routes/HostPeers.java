@@ -15,8 +15,8 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * The IPv4 machines that this host is known to talk to, perhaps by its default route: its name
- * servers, and the other ends of its connections, such as the managers and an operator's SSH.
+ * Finds the IPv4 hosts that this host talks to, possibly over its default route: its name servers
+ * and the remote ends of its TCP connections, such as the managers or an operator's SSH client.
  */
 final class HostPeers {
   private static final List<String> FILES =
@@ -29,7 +29,7 @@ final class HostPeers {
   private static final int MOST_LINES = 20_000;
   private static final Pattern NAME_SERVER = Pattern.compile("\\s*nameserver\\s+([0-9.]+)(\\s|$)");
 
-  /** The remote end of an established connection. A Java socket has it mapped into IPv6. */
+  /** Captures the remote address of an established connection; Java's are IPv4-mapped. */
   private static final Pattern CONNECTED =
       Pattern.compile(
           "\\s*\\d+: \\S+ (?:0{16}(?:FFFF0000|0000FFFF))?(\\p{XDigit}{8}):\\p{XDigit}{4} 01 ");
@@ -64,7 +64,7 @@ final class HostPeers {
     try (Stream<String> lines = Files.lines(Path.of(file), StandardCharsets.ISO_8859_1)) {
       return lines.limit(MOST_LINES).toList();
     } catch (IOException | UncheckedIOException e) {
-      return List.of(); // Not every host has resolved, or IPv6.
+      return List.of(); // Not every host has systemd-resolved or IPv6.
     }
   }
 }

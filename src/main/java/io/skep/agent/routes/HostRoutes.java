@@ -18,14 +18,14 @@ import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Reads the routes of this host, for the description of its node. Thread-safe. */
+/** Reads this host's routes, which the node reports in its description. Thread-safe. */
 public final class HostRoutes {
   private static final Logger LOG = LoggerFactory.getLogger(HostRoutes.class);
 
-  /** A router may have the million routes of the internet. */
+  /** A limit, because a router may hold the full internet table of a million routes. */
   private static final int MOST_ROUTES = 20_000;
 
-  /** The main table of IPv4, which is cheap to read. */
+  /** The main IPv4 routing table, which is cheap to poll. */
   private static final Path MAIN_TABLE = Path.of("/proc/net/route");
 
   private static final int MOST_BYTES = 1 << 16;
@@ -34,26 +34,22 @@ public final class HostRoutes {
   private final SteadyRoutes steady = new SteadyRoutes();
   private final long began = System.nanoTime();
 
-  /**
-   * Returns the routes to report.
-   *
-   * @param networks asks the engine for {@code GET /networks}
-   */
+  /** Returns the routes to report; the supplier fetches the engine's {@code GET /networks}. */
   public synchronized List<HostRoute> read(Supplier<JsonNode> networks) {
-    // The engine is asked last, so that it lists a bridge whose route has just appeared.
+    // Query the engine last, so that it lists any bridge whose route has just appeared.
     List<HostRoute> present = new ArrayList<>(ofHost());
     present.addAll(RouteTable.ofEngine(networks.get()));
     return steady.report(present, Duration.ofNanos(System.nanoTime() - began));
   }
 
-  /** Returns all that the host is known to reach at this moment: its routes and its peers. */
+  /** Returns the host's current routes, and the addresses of the peers that it talks to. */
   public static List<HostRoute> reached() {
     List<HostRoute> all = new ArrayList<>(ofHost());
     all.addAll(HostPeers.read());
     return all;
   }
 
-  /** A VPN often has a table of its own. */
+  /** Reads all routing tables, not only the main one, because a VPN often has its own. */
   private static List<HostRoute> ofHost() {
     try {
       Map<Integer, String> devices = new HashMap<>();
@@ -65,7 +61,7 @@ public final class HostRoutes {
     }
   }
 
-  /** Starts a thread that tells when the main table has changed, until it is interrupted. */
+  /** Starts a thread that reports each change of the main table, until it is interrupted. */
   public static Thread watch(Runnable changed) {
     return Thread.ofVirtual().name("host-routes").start(() -> poll(changed));
   }

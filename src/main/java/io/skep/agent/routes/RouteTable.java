@@ -11,9 +11,9 @@ import java.util.Map;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/** Picks the subnets that matter to overlay networks from what the kernel and the engine list. */
+/** Extracts the subnets that overlay networks must avoid from kernel and engine listings. */
 final class RouteTable {
-  /** Wider routes stand in for a default route, as the two halves that a VPN adds do. */
+  /** Shorter prefixes act as a default route, such as the two /1 routes that a VPN adds. */
   private static final int WIDEST = 7;
 
   private static final Pattern OWN_DEVICE = Pattern.compile("(ov|vx)[0-9]+|vxm|skep.*");
@@ -49,11 +49,7 @@ final class RouteTable {
     return network.path("Options").path(OverlayNames.BRIDGE).asText();
   }
 
-  /**
-   * Returns the subnets that the host routes, and its own IPv4 addresses that are in none of them.
-   *
-   * @param devices their names by index
-   */
+  /** Returns the host's routed subnets, plus its own IPv4 addresses outside on-link ones. */
   static List<HostRoute> ofHost(List<Route> all, Map<Integer, String> devices) {
     List<HostRoute> routes = new ArrayList<>();
     List<HostRoute> own = new ArrayList<>();
@@ -82,7 +78,7 @@ final class RouteTable {
         .isPresent();
   }
 
-  /** The subnet of a route that this class has returned. */
+  /** Parses the subnet of a route that this class has returned, which is always valid. */
   static Prefix prefix(HostRoute route) {
     return Prefix.parse(route.subnet()).orElseThrow();
   }

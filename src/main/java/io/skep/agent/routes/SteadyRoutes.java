@@ -9,18 +9,17 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Decides which routes a node reports. Each change is an event in the swarm's log, so a subnet of
- * the engine stays for a while after its network is gone, and changes are rationed. Not
- * thread-safe.
+ * Dampens changes to the routes that a node reports, because each change becomes an event in the
+ * swarm's log. The subnet of a removed engine network lingers for a while, and changes are
+ * rate-limited. Not thread-safe.
  */
 final class SteadyRoutes {
-  /** How many routes a node reports at most. */
   static final int MOST = 500;
 
-  /** The engine gives the same few subnets to networks that come and go. */
+  /** How long a removed engine subnet is still reported, since the engine soon reuses it. */
   static final Duration LINGER = Duration.ofMinutes(5);
 
-  /** So many changes are reported at once, and then one in each {@link #INTERVAL}. */
+  /** This many changes are reported immediately; after that, one per {@link #INTERVAL}. */
   static final int BURST = 20;
 
   static final Duration INTERVAL = Duration.ofMinutes(2);
@@ -38,15 +37,10 @@ final class SteadyRoutes {
   private final Map<Prefix, Seen> seen = new HashMap<>();
   private List<HostRoute> reported = List.of();
 
-  /** When the changes so far would all have been reported, at one in each interval. */
+  /** The rate limiter's state: the time at which the full burst is available again. */
   private Duration paidAt = Duration.ZERO;
 
-  /**
-   * Returns what to report.
-   *
-   * @param present the routes that {@link RouteTable} has found
-   * @param now the time since any fixed moment before the first call
-   */
+  /** Returns the routes to report. The time may be measured from any fixed earlier moment. */
   List<HostRoute> report(List<HostRoute> present, Duration now) {
     seen.values()
         .removeIf(each -> !each.route().ofEngine() || each.at().plus(LINGER).compareTo(now) < 0);

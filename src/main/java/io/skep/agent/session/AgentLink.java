@@ -32,33 +32,34 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps the agent connected to the dispatcher of the leader: directly if this node leads, else over
- * the leader's control port. It knows the managers, asks any of them for the leader, and reconnects
- * as soon as the leader changes. Without a leader it retries with growing, randomized pauses, so
- * that not all agents reconnect at once.
+ * Keeps the agent connected to the leader's dispatcher: directly if this node leads, otherwise over
+ * the leader's control port. Asks any known manager for the leader, and reconnects when the leader
+ * changes. Without a leader it retries with randomized backoff, so that agents do not all reconnect
+ * together.
+ *
+ * <p>In a large swarm, the manager sets a slower pace (a factor on heartbeat intervals and
+ * timeouts), and requests idle standby sessions with the other managers, for a quick failover.
  */
 public final class AgentLink extends AbstractBehavior<AgentLink.Message> {
   private static final Logger LOG = LoggerFactory.getLogger(AgentLink.class);
 
-  /** Messages to the link. */
   public sealed interface Message permits Lead, Follow, Know, Discovered, Report, LinkUpdate {}
 
   /** This node leads, and this is its dispatcher. */
   public record Lead(ActorRef<DispatcherMessage> dispatcher) implements Message {}
 
-  /** This node does not lead. */
   public record Follow() implements Message {}
 
   /** The managers as stored on this node, or as known from Raft. */
   public record Know(Frame.Managers managers) implements Message {}
 
-  /** Further addresses to try, as the known ones do not answer. */
+  /** More manager addresses to try, because the known ones do not respond. */
   public record Discovered(List<String> addresses) implements Message {}
 
-  /** Tells the leader what this node's gossip sees; dropped if there is no session. */
+  /** Sends the leader this node's view of its gossip peers; dropped without a session. */
   public record Report(Frame.Neighbours neighbours) implements Message {}
 
-  /** How long to look for another leader if a manager names one that did not answer. */
+  /** How long to wait for better information when a manager names a doubtful leader. */
   private static final Duration DOUBT = Duration.ofSeconds(1);
 
   /** How long to stay connected to a manager that neither leads nor knows the leader. */
@@ -79,7 +80,7 @@ public final class AgentLink extends AbstractBehavior<AgentLink.Message> {
   private boolean wasRegistered;
   private boolean leads;
 
-  /** Whether the connected manager has named itself as the leader, in its last word on that. */
+  /** Whether the connected manager named itself as the leader in its latest message. */
   private boolean confirmed;
 
   private long attempt;
@@ -109,13 +110,13 @@ public final class AgentLink extends AbstractBehavior<AgentLink.Message> {
   }
 
   /**
-   * Creates the link of an agent. It is idle until it learns the managers' addresses or that this
-   * node leads.
+   * Creates the link, which is idle until it learns the managers' addresses or that this node
+   * leads.
    *
    * @param self this node's own control address, host:port, which it never connects to; empty if it
    *     has none
    * @param logs reads the logs of this node's tasks
-   * @param random for the pauses between attempts
+   * @param random the source of jitter for retries
    */
   public static Behavior<Message> create(
       ActorRef<AgentMessage> agent,
@@ -184,7 +185,8 @@ public final class AgentLink extends AbstractBehavior<AgentLink.Message> {
       // The manager that this node is connected to is not the leader.
       drop(leader.get() + " leads");
     }
-    // The pause spreads the calls of agents that have lost the same manager.
+    // Skip the retry delay for the first attempt, or if a standby session with the leader is open.
+    // Otherwise the delay spreads out the agents that lost the same manager.
     if (!leads && manager == null && (attempt == 0 || leader.filter(standby::has).isPresent())) {
       timers.cancel(Timer.RETRY);
       return call();
@@ -210,7 +212,7 @@ public final class AgentLink extends AbstractBehavior<AgentLink.Message> {
     }
   }
 
-  /** Waits while the agent is not registered, as that is more urgent. */
+  /** Opens the standby sessions, but only after registration, which is more urgent. */
   private void standBy() {
     if (wasRegistered && manager != null) {
       standby.keepWith(known.besides(manager), this::connect);
@@ -286,8 +288,8 @@ public final class AgentLink extends AbstractBehavior<AgentLink.Message> {
   }
 
   /**
-   * Leaves a manager that has not named a leader, even if it was the leader before. It may be cut
-   * off from the others, or still be reading its log.
+   * Disconnects from a manager that has not named a leader, even if it was the leader before,
+   * because it may be cut off from the others or still be replaying its log.
    */
   private void giveUpWaiting() {
     if (session != null && !(confirmed && known.leads(manager))) {

@@ -2,7 +2,7 @@ package io.skep.agent.session;
 
 import java.time.Duration;
 
-/** Pauses that double from the first up to the longest. */
+/** Exponential backoff: delays that double from an initial value up to a maximum. */
 public final class Backoff {
   private static final int ENOUGH = 16;
 

@@ -5,19 +5,17 @@ import java.time.Duration;
 import java.util.random.RandomGenerator;
 
 /**
- * Randomized pauses, so that agents that lost the same manager do not all call the next one at
- * once. The upper bound doubles with each failure. Before the first failure a pause may be zero.
+ * Randomized exponential backoff, so that agents that lost the same manager do not all reconnect
+ * together. Before the first failure a delay may be zero. Delays also grow with the pace, the
+ * factor by which a large swarm slows its heartbeats.
  */
 final class Jitter {
   private static final int ENOUGH = 16;
 
-  /** For each step of the pace: the time over which agents spread their calls to a new leader. */
+  /** The window over which agents spread their reconnects, per unit of the pace factor. */
   private static final Duration SPREAD = Duration.ofSeconds(2);
 
-  /**
-   * For so many attempts, agents of a small swarm pause at most {@link #EAGER}, to be back soon
-   * after a short outage.
-   */
+  /** In a small swarm, this many retries have short delays, to recover from brief outages. */
   private static final int EAGER_ATTEMPTS = 25;
 
   private static final Duration EAGER = Duration.ofSeconds(1);
@@ -27,7 +25,7 @@ final class Jitter {
   private final RandomGenerator random;
   private int failures;
 
-  /** Whether the last session was with a swarm at the normal pace. */
+  /** Whether the last session ran at the normal pace, as those of small swarms do. */
   private boolean isSmall;
 
   Jitter(Duration first, Duration most, RandomGenerator random) {
@@ -36,7 +34,7 @@ final class Jitter {
     this.random = random;
   }
 
-  /** The pause after the loss of the leader, which all agents notice at once. */
+  /** The delay after losing the leader, which all agents notice at the same time. */
   Duration afterSession(Frame.Pace pace) {
     isSmall = pace.equals(Frame.Pace.NORMAL);
     long spread = pace.times(SPREAD).minus(SPREAD).toMillis();
@@ -44,8 +42,8 @@ final class Jitter {
   }
 
   /**
-   * The pause between two attempts. Its limit grows much less than the pace, so that the leader
-   * does not take an agent that waits for dead.
+   * The delay between two attempts. Its cap grows much more slowly than the pace, so that the
+   * leader does not declare a waiting agent dead.
    */
   Duration next(Frame.Pace pace) {
     long pause = pace.times(first).multipliedBy(1L << Math.min(failures, ENOUGH)).toMillis();
@@ -58,7 +56,7 @@ final class Jitter {
     return Duration.ofMillis(least + random.nextLong(bound - least + 1));
   }
 
-  /** The pause before calls that are in no hurry, which all agents may want to make at once. */
+  /** The delay before opening standby sessions with other managers, which is not urgent. */
   Duration beforeStandingBy(Frame.Pace pace, boolean again) {
     Duration spread = pace.times(SPREAD);
     Duration pause = Duration.ofMillis(random.nextLong(spread.toMillis()));

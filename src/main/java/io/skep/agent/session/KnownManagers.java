@@ -6,10 +6,7 @@ import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/**
- * The managers that an agent knows, and which of them to call next. Not thread-safe; used by one
- * actor only.
- */
+/** Tracks the managers' addresses, and picks the one to connect to next. Not thread-safe. */
 final class KnownManagers {
   private final String self;
   private Frame.Managers last = new Frame.Managers(0, null, null, List.of());
@@ -37,7 +34,7 @@ final class KnownManagers {
     return news;
   }
 
-  /** A manager that has not read its log yet names no other managers. Keep the known ones then. */
+  /** Retains the known managers if the sender lists none, as it does before reading its log. */
   private Frame.Managers withOthers(Frame.Managers told) {
     return told.managers().stream().allMatch(self::equals)
         ? new Frame.Managers(
@@ -45,10 +42,7 @@ final class KnownManagers {
         : told;
   }
 
-  /**
-   * As {@link #learn}, for information from the connected manager. After a lost session it counts
-   * as changed even if it is the same.
-   */
+  /** Like {@link #learn}, but after a lost session an identical update counts as a change. */
   boolean hear(Frame.Managers said) {
     boolean again = lost && !isOlder(said);
     lost = false;
@@ -60,54 +54,52 @@ final class KnownManagers {
         || (said.term() == last.term() && said.leader() == null && last.leader() != null);
   }
 
-  /** Whether this names the leader of a later term, or the first one of the known term. */
+  /** Whether the update names the leader of a later term, or the first of the current term. */
   boolean isSuccession(Frame.Managers said) {
     return said.leader() != null
         && (said.term() > last.term() || (said.term() == last.term() && last.leader() == null));
   }
 
-  /** The managers besides this node and the given one. */
+  /** The managers other than this node and the given one. */
   List<String> besides(@Nullable String manager) {
     return last.managers().stream()
         .filter(each -> !each.equals(self) && !each.equals(manager))
         .toList();
   }
 
-  /** Adds addresses to try, in place of those that were discovered before. */
+  /** Sets additional addresses to try, replacing those discovered before. */
   void discover(List<String> addresses) {
     discovered = addresses;
   }
 
-  /** Records that this manager has answered, with another's address as that of the leader. */
+  /** Records a manager that responded and named another manager as the leader. */
   void referredBy(@Nullable String manager) {
     referrer = manager;
   }
 
-  /** Records that the session with a manager was lost. */
   void lose() {
     lost = true;
   }
 
-  /** The address of the leader; empty if that is this node, or did not answer the last call. */
+  /** The leader's address; empty if unknown, this node, or unreachable at the last attempt. */
   Optional<String> leader() {
     return Optional.ofNullable(last.leader())
         .filter(each -> !each.equals(self) && !each.equals(failed));
   }
 
-  /** Whether this manager is the leader, as far as known. */
   boolean leads(@Nullable String manager) {
     return manager != null && manager.equals(last.leader());
   }
 
-  /** Records that this manager does not answer, so that others are asked for the leader first. */
+  /** Records that a manager is unreachable, so that others are asked for the leader first. */
   void fail(@Nullable String manager) {
     failed = manager;
   }
 
   /**
-   * Whether the named leader is doubtful: it did not answer, or its term is older than the known
-   * one. The information may come from a manager that is cut off from the others, but may also be
-   * right.
+   * Returns whether the named leader is doubtful, and remembers the update if so. A leader is
+   * doubtful if it was unreachable or its term is older than the known one. Such an update may come
+   * from a partitioned manager, but may also be right.
    */
   boolean doubts(Frame.Managers said) {
     boolean doubtful = said.leader() != null && (said.leader().equals(failed) || isOlder(said));
@@ -115,7 +107,7 @@ final class KnownManagers {
     return doubtful;
   }
 
-  /** Accepts the doubtful leader, as no better information has arrived. */
+  /** Accepts the doubtful leader, because no better information has arrived. */
   void forgive() {
     failed = null;
     Frame.Managers said = doubted;
@@ -125,14 +117,15 @@ final class KnownManagers {
     }
   }
 
-  /** Discards the doubtful information: the connected manager sends assignments, so it leads. */
+  /** Discards the doubtful update, once the connected manager has proved to be the leader. */
   void trust() {
     doubted = null;
   }
 
   /**
-   * The manager to call next: the leader if known, else once the manager that has named it, else
-   * each in turn. After a renumbering, that one may be the only one whose address is right.
+   * Returns the manager to connect to next: the leader if known; else, once, the manager that named
+   * the leader; else each in turn. After addresses have changed, the referring manager may be the
+   * only one whose known address is still right.
    */
   Optional<String> next() {
     Optional<String> leader = leader();

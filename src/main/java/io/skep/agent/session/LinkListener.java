@@ -5,8 +5,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Receives what managers send to this node besides assignments. Calls do not overlap; must not
- * block.
+ * Receives what managers send to this node, other than task assignments. Calls never overlap, and
+ * must not block.
  */
 public interface LinkListener {
   /** The managers, and the leader's gossip address. Worth storing for the next start. */
@@ -15,24 +15,24 @@ public interface LinkListener {
   /** The role that this node should have, {@code worker} or {@code manager}; may be repeated. */
   void role(String role);
 
-  /** Follows each {@link #role}; see {@link Frame.Role#policy}. */
+  /** Follows each {@link #role}, with a value that changes when the certificate policy does. */
   default void policy(@Nullable String mark) {}
 
   /** The nodes whose clocks are wrong, as seen by the leader. Valid until {@link #disconnected}. */
   void clocks(List<Frame.Clock> apart);
 
-  /** A manager could not be reached, for this reason; the next one is tried. */
+  /** A manager could not be reached; the next one will be tried. */
   void notReached(String why);
 
   /** The session with the leader was lost, so what it sent may be outdated. */
   void disconnected();
 
-  /** The pace of heartbeats has changed with the size of the swarm. */
+  /** The factor on heartbeat intervals and timeouts has changed with the swarm's size. */
   default void pace(Frame.Pace pace) {}
 
-  /** A manager wants to reach this node's engine. */
+  /** A manager requests a tunnel to this node's engine. */
   default void tunnel(Frame.Tunnel wanted) {}
 
-  /** This node gossips in another cell than the managers; see {@link AgentLink.Report}. */
+  /** This node is not in the managers' gossip group (cell), so it should report its peers. */
   default void cell(Frame.Cell cell) {}
 }

@@ -5,20 +5,18 @@ import io.skep.protocol.Frame;
 import io.skep.protocol.FrameStream;
 import org.apache.pekko.actor.typed.ActorRef;
 
-/** Messages to a link from its own connection attempts and sessions. */
+/** Messages to {@link AgentLink} from its own connection attempts and sessions. */
 sealed interface LinkUpdate extends AgentLink.Message {
-  /** The connection attempt with this number needs an actor. */
+  /** A connection attempt has succeeded, and needs an actor for its session. */
   record Open(long attempt, FrameStream.Out out, ActorRef<ActorRef<DispatcherMessage>> replyTo)
       implements LinkUpdate {}
 
   /** The manager has sent its first message in this session. */
   record Live(ActorRef<DispatcherMessage> session) implements LinkUpdate {}
 
-  /** The manager has sent the list of managers and the leader. */
   record ManagersReceived(ActorRef<DispatcherMessage> session, Frame.Managers managers)
       implements LinkUpdate {}
 
-  /** The manager has sent the role that this node should have. */
   record RoleReceived(Frame.Role role) implements LinkUpdate {}
 
   /** The leader has sent the nodes whose clocks are wrong. */
@@ -28,13 +26,10 @@ sealed interface LinkUpdate extends AgentLink.Message {
   /** The manager has sent assignments, so it leads. */
   record AssignmentsReceived(ActorRef<DispatcherMessage> session) implements LinkUpdate {}
 
-  /** The connection attempt with this number failed. */
   record Failed(long attempt, String why) implements LinkUpdate {}
 
-  /** The session has ended. */
   record Ended(ActorRef<DispatcherMessage> session) implements LinkUpdate {}
 
-  /** Timers of the link. */
   enum Timer implements LinkUpdate {
     RETRY,
     DOUBT,
@@ -42,18 +37,17 @@ sealed interface LinkUpdate extends AgentLink.Message {
     STAND_BY
   }
 
-  /** A session has begun with this pace of heartbeats, or has changed to it. */
+  /** A session has started with, or changed to, this factor on heartbeat intervals. */
   record PaceReceived(Frame.Pace pace) implements LinkUpdate {}
 
-  /** A manager wants to reach the engine. */
   record TunnelWanted(Frame.Tunnel tunnel) implements LinkUpdate {}
 
-  /** The leader has named the cell of this node's gossip. */
+  /** The leader has assigned this node to a gossip group (cell). */
   record CellReceived(Frame.Cell cell) implements LinkUpdate {}
 
-  /** The manager wants the agent to stand by at the others. */
+  /** The manager asks the agent to keep idle standby sessions with the other managers. */
   record StandByWanted() implements LinkUpdate {}
 
-  /** A manager at which the agent stands by has sent the list of managers and the leader. */
+  /** The list of managers and the leader, as received over a standby session. */
   record Overheard(Frame.Managers managers) implements LinkUpdate {}
 }

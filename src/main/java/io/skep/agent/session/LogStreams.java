@@ -26,13 +26,10 @@ import org.slf4j.LoggerFactory;
 final class LogStreams {
   private static final Logger LOG = LoggerFactory.getLogger(LogStreams.class);
 
-  /** Interval of keep-alive messages on a log without output; idle connections would be closed. */
+  /** For a log without output, because an idle connection would be closed. */
   private static final Duration QUIET = Duration.ofSeconds(10);
 
-  /**
-   * Most concurrent streams of a session. A client that reads the logs of many tasks uses one for
-   * each.
-   */
+  /** Per session. A client that reads the logs of many tasks uses one stream for each. */
   private static final int MOST = 10_000;
 
   private final TaskLogs logs;
@@ -51,7 +48,7 @@ final class LogStreams {
       LOG.warn("already sending {} logs; refused that of task {}", MOST, wanted.task());
       return;
     }
-    // Not preMaterialize: Pekko would cancel its result if the connection takes longer than 5 s.
+    // Avoids preMaterialize, whose result Pekko cancels if connecting takes more than 5 s.
     var queue =
         ByteBatches.source()
             .toMat(Sink.asPublisher(AsPublisher.WITHOUT_FANOUT), Keep.both())
@@ -87,7 +84,6 @@ final class LogStreams {
     running.keySet().forEach(this::close);
   }
 
-  /** A log that is being sent. */
   private static final class Running implements TaskLogs.Sink {
     private final ByteBatches out;
     private @Nullable AutoCloseable reader;

@@ -42,8 +42,9 @@ import org.slf4j.LoggerFactory;
 import org.slf4j.event.Level;
 
 /**
- * Local stand-in for the dispatcher of a manager on another host. It forwards the agent's messages
- * over a connection and stops when that is closed.
+ * Local proxy for the dispatcher of a manager on another host: an actor that relays between the
+ * agent and one connection, and stops when the connection closes. Its timeouts are multiplied by
+ * the pace, a factor that the manager raises in large swarms.
  */
 final class RemoteDispatcher extends AbstractBehavior<DispatcherMessage> {
   private static final Logger LOG = LoggerFactory.getLogger(RemoteDispatcher.class);
@@ -62,7 +63,7 @@ final class RemoteDispatcher extends AbstractBehavior<DispatcherMessage> {
   private boolean live;
   private Frame.Pace pace;
 
-  /** The last frame of each kind that holds a state, while the session stands by; else null. */
+  /** In a standby session, the latest state-bearing frame of each type; otherwise null. */
   private @Nullable Map<Class<?>, Frame> held;
 
   private RemoteDispatcher(
@@ -91,9 +92,11 @@ final class RemoteDispatcher extends AbstractBehavior<DispatcherMessage> {
   }
 
   /**
-   * Creates a session, which waits for its first frame at the pace of the last one.
+   * Creates the actor of one session.
    *
-   * @param standsBy whether it passes nothing on but the list of managers, until it is adopted
+   * @param last the previous session's pace, which applies until the first frame arrives
+   * @param standsBy whether this is a standby session, which forwards only the list of managers
+   *     until it is activated for a failover
    */
   static Behavior<DispatcherMessage> create(
       String manager,
@@ -113,9 +116,7 @@ final class RemoteDispatcher extends AbstractBehavior<DispatcherMessage> {
                         standsBy)));
   }
 
-  /**
-   * The agent's end of a connection attempt; the link starts the session's actor once it is open.
-   */
+  /** The agent's end of a connection attempt. Once open, it asks the link for an actor. */
   static SessionActor<DispatcherMessage> frames(
       ActorSystem<?> system, ActorRef<AgentLink.Message> link, long attempt) {
     return new SessionActor<DispatcherMessage>(
@@ -183,7 +184,7 @@ final class RemoteDispatcher extends AbstractBehavior<DispatcherMessage> {
           Frame.Clocks _ ->
           states.put(frame.getClass(), frame);
       default -> {
-        // Everything else is for a registered agent.
+        // All other frames concern only a registered agent.
       }
     }
     if (frame instanceof Frame.Managers managers) {
@@ -197,7 +198,7 @@ final class RemoteDispatcher extends AbstractBehavior<DispatcherMessage> {
     return this;
   }
 
-  /** Goes on as if the session had just been opened. */
+  /** Activates a standby session, and replays the saved frames as if they had just arrived. */
   private Behavior<DispatcherMessage> adopt() {
     Map<Class<?>, Frame> states = held == null ? Map.of() : held;
     held = null;
@@ -304,8 +305,7 @@ final class RemoteDispatcher extends AbstractBehavior<DispatcherMessage> {
   }
 
   private Behavior<DispatcherMessage> end(String why) {
-    // While no manager answers, there is an attempt about every second. Do not fill the log with
-    // them.
+    // While no manager responds, an attempt ends about every second; don't flood the log.
     Level level = live ? Level.INFO : Level.DEBUG;
     LOG.atLevel(level).log("the session with manager {} ends: {}", manager, why);
     return Behaviors.stopped();

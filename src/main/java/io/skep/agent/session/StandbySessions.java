@@ -10,22 +10,18 @@ import java.util.function.ObjLongConsumer;
 import org.apache.pekko.actor.typed.ActorRef;
 
 /**
- * The sessions that an agent of a large swarm keeps with the managers that do not lead. After a
- * failover it goes on in one of them, so that thousands of handshakes do not meet a new leader. Not
- * thread-safe; used by one actor only.
+ * The idle sessions that an agent of a large swarm keeps with the follower managers. After a
+ * failover the agent continues in one of them, so that the new leader is not hit by thousands of
+ * handshakes. Not thread-safe.
  */
 final class StandbySessions {
-  /** By the number of the attempt, which is negative to differ from those of the link. */
+  /** Managers by attempt number, which is negative so as not to collide with the main link's. */
   private final Map<Long, String> calling = new HashMap<>();
 
   private final Map<String, ActorRef<DispatcherMessage>> open = new HashMap<>();
   private long attempt;
 
-  /**
-   * Ends the sessions with other managers than these, and calls those that have none.
-   *
-   * @param call gets an address and the number of the attempt
-   */
+  /** Keeps sessions with exactly these managers; the callback takes address and attempt. */
   void keepWith(Collection<String> managers, ObjLongConsumer<String> call) {
     calling.values().retainAll(managers);
     for (String manager : Set.copyOf(open.keySet())) {
@@ -41,7 +37,7 @@ final class StandbySessions {
     }
   }
 
-  /** Ends an attempt, and returns its manager; empty if it is not one of those still wanted. */
+  /** Removes a pending attempt and returns its manager; empty if it is no longer pending. */
   Optional<String> settle(long number) {
     return Optional.ofNullable(calling.remove(number));
   }
@@ -50,7 +46,7 @@ final class StandbySessions {
     open.put(manager, session);
   }
 
-  /** Forgets a session; returns whether it was one of these. */
+  /** Removes a session that has ended; returns whether it was a standby session. */
   boolean ended(ActorRef<DispatcherMessage> session) {
     return open.values().remove(session);
   }
@@ -59,7 +55,7 @@ final class StandbySessions {
     return open.containsKey(manager);
   }
 
-  /** Hands over the session with a manager, and gives up a call to it. */
+  /** Removes and returns the session with a manager, and abandons any pending attempt. */
   Optional<ActorRef<DispatcherMessage>> take(String manager) {
     calling.values().remove(manager);
     return Optional.ofNullable(open.remove(manager));

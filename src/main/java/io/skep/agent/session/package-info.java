@@ -1,7 +1,4 @@
-/**
- * The agent's session with the managers: which manager to connect to, and the messages over the
- * WebSocket.
- */
+/** The agent's WebSocket session with the managers: choosing one, reconnecting, and messaging. */
 @NullMarked
 package io.skep.agent.session;
 

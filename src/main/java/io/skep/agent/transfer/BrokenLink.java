@@ -2,7 +2,7 @@ package io.skep.agent.transfer;
 
 import java.io.IOException;
 
-/** The connection to the other node has failed, which is no fault of the cargo or of this disk. */
+/** The connection to the other node failed; the data and the local disk are not at fault. */
 final class BrokenLink extends IOException {
   BrokenLink(String message) {
     super(message);
@@ -12,7 +12,7 @@ final class BrokenLink extends IOException {
     super("the connection between the nodes broke off: " + cause.getMessage(), cause);
   }
 
-  /** Whether this is the failure, or its cause. */
+  /** Whether the failure, or any of its causes, is of this type. */
   static boolean explains(Throwable failure) {
     return failure instanceof BrokenLink
         || (failure.getCause() != null && explains(failure.getCause()));

@@ -4,18 +4,18 @@ import io.skep.protocol.Cargo;
 import java.io.IOException;
 
 /**
- * Sends and receives one kind of cargo. Each call has a platform thread of its own, which is
- * interrupted when nobody wants the transfer any more. A transfer has succeeded when both calls
- * have returned, and may be repeated at any time. The message of a failure is shown to users; one
- * of the link itself is passed on as it is, since the other end knows the reason.
+ * Sends and receives one kind of cargo, such as an image or a volume, between two nodes. Each call
+ * runs on its own platform thread, which is interrupted if the transfer is cancelled. A transfer
+ * has succeeded when both calls have returned, and may be repeated at any time. Exception messages
+ * are shown to users. Let failures of the link itself propagate unchanged, because the other end
+ * knows their reason.
  */
 public interface Carrier<C extends Cargo> {
-  /** Returns the kind. */
   Class<C> kind();
 
-  /** Does the part of the node that has the cargo. */
+  /** Runs on the source node. */
   void send(C cargo, Link link) throws IOException;
 
-  /** Does the part of the node that gets the cargo. */
+  /** Runs on the destination node. */
   void receive(C cargo, Link link) throws IOException;
 }

@@ -17,10 +17,10 @@ import java.util.concurrent.locks.ReentrantLock;
 /**
  * Encrypts both directions of a connection with a shared key.
  *
- * <p>Each end first sends 16 random bytes. A direction's key is the SHA-256 of the shared key, the
- * writer's role, its bytes and the reader's, so no two connections have the same. A record is four
- * bytes of length and a message of {@link AesGcm}, whose first byte says whether more follows. A
- * record without data keeps the connection alive.
+ * <p>Each end first sends a salt of 16 random bytes. A direction's key is the SHA-256 of the shared
+ * key, the writer's role, the writer's salt and the reader's salt, so no two connections share a
+ * key. A record is a four-byte length and an {@link AesGcm} message, whose first byte says whether
+ * more records follow. An empty record is a keep-alive.
  */
 public final class EncryptedStreams {
   private static final int SALT = 16;
@@ -34,7 +34,7 @@ public final class EncryptedStreams {
   private final Writer writer;
   private final AtomicLong written = new AtomicLong();
 
-  /** Waits for the other end, for as long as the socket's timeout allows. */
+  /** Exchanges salts, blocking up to the socket's timeout. The ends must differ in role. */
   public EncryptedStreams(Socket socket, byte[] key, boolean sends) throws IOException {
     byte[] own = new byte[SALT];
     new SecureRandom().nextBytes(own);
@@ -63,12 +63,12 @@ public final class EncryptedStreams {
     return writer;
   }
 
-  /** Returns how many bytes of data have left. */
+  /** Returns the number of payload bytes sent so far. */
   long written() {
     return written.get();
   }
 
-  /** Shows the other end that this one lives, unless it is writing anyway. */
+  /** Sends a keep-alive, unless another thread is writing. */
   public void keepAlive() throws IOException {
     if (writer.lock.tryLock()) {
       try {
@@ -81,13 +81,13 @@ public final class EncryptedStreams {
     }
   }
 
-  /** Ends the output, and waits for the other end to do so, as it could lose data otherwise. */
+  /** Closes the output and waits for the peer to do the same, or the peer could lose data. */
   public void finish() throws IOException {
     writer.close();
     var _ = reader.transferTo(OutputStream.nullOutputStream());
   }
 
-  /** Frees the ciphers; the socket must be closed, so that no other thread waits in here. */
+  /** Frees the ciphers. Close the socket first, so that no thread is blocked on the streams. */
   public void free() {
     writer.lock.lock();
     try {
@@ -101,7 +101,7 @@ public final class EncryptedStreams {
     }
   }
 
-  /** Buffers grow with use, as most connections to an engine carry a few lines. */
+  /** Grows a buffer on demand, because most connections to an engine carry very little data. */
   private static byte[] atLeast(byte[] buffer, int size) {
     return buffer.length >= size
         ? buffer

@@ -3,14 +3,14 @@ package io.skep.agent.transfer;
 import java.io.InputStream;
 import java.io.OutputStream;
 
-/** The connection between the two carriers of a transfer. One thread may read while one writes. */
+/** The connection between two nodes in a transfer. One thread may read while another writes. */
 public interface Link {
-  /** Returns what the other carrier writes; it ends when that carrier has returned. */
+  /** The data from the other node; ends when that node's {@link Carrier} has returned. */
   InputStream in();
 
-  /** Returns the buffered way to the other carrier; it is flushed when this carrier returns. */
+  /** The buffered output to the other node; flushed when this node's carrier returns. */
   OutputStream out();
 
-  /** Says how far the transfer is, in bytes; the total is 0 while it is not known. */
+  /** Reports progress in bytes; the total is 0 while it is unknown. */
   void progress(long done, long total);
 }

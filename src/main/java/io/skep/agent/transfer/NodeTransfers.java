@@ -14,25 +14,24 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 
 /**
- * The transfers that this node takes part in. The leader's first question starts one, and it runs
- * for as long as the leader keeps asking, so a leader that dies leaves nothing behind. Thread-safe.
+ * Runs this node's ends of image and volume transfers between nodes. The leader's first request
+ * starts a transfer, which runs only while the leader keeps polling it, so a leader that dies
+ * leaves nothing behind. Thread-safe.
  */
 public final class NodeTransfers implements AutoCloseable {
-  /** How many may run at a time. */
   static final int MOST = 16;
 
-  /** How long an answer waits for the end. */
+  /** How long a response waits for the transfer to finish before it reports progress. */
   private static final Duration WAIT = Duration.ofMillis(500);
 
   private static final Duration TICK = Duration.ofSeconds(5);
 
-  /** For how many ticks a transfer goes on, and its result is kept, without a question. */
+  /** For how many ticks a transfer continues, and its result is retained, without a poll. */
   private static final int LEASE = 6;
 
-  /** Connects to the other node. */
   @FunctionalInterface
   public interface Dialer {
-    /** Returns a connection to the ticket's relay, which passes all bytes on. */
+    /** Returns a connection to the ticket's relay, a manager that forwards all bytes. */
     Socket dial(Ticket ticket) throws IOException;
   }
 
@@ -41,18 +40,17 @@ public final class NodeTransfers implements AutoCloseable {
   private final Map<String, TransferEnd> ends = new HashMap<>();
   private final Map<String, Integer> unasked = new HashMap<>();
 
-  /** Creates those of a node that has these carriers. */
   public NodeTransfers(Dialer dialer, List<Carrier<?>> carriers) {
     this.dialer = dialer;
     this.carriers = List.copyOf(carriers);
   }
 
-  /** Returns those of a node that neither sends nor receives. */
+  /** Returns an instance for a node that neither sends nor receives. */
   public static NodeTransfers none() {
     return new NodeTransfers(_ -> new Socket(), List.of());
   }
 
-  /** Starts the transfer if it is new, and says how far it is. Does not block. */
+  /** Starts the transfer if it is new, renews its lease and reports progress. Non-blocking. */
   public synchronized CompletableFuture<AgentAnswer> answer(AgentQuestion.Transfer order) {
     String id = order.ticket().id();
     if (!ends.containsKey(id)) {
@@ -75,7 +73,6 @@ public final class NodeTransfers implements AutoCloseable {
         .thenApply(_ -> end.state());
   }
 
-  /** Ends a transfer, if this node has it. */
   public synchronized AgentAnswer cancel(AgentQuestion.CancelTransfer order) {
     TransferEnd end = ends.get(order.id());
     if (end != null) {
@@ -90,6 +87,7 @@ public final class NodeTransfers implements AutoCloseable {
 
   private void start(TransferEnd end, Carrier<?> carrier) {
     AgentQuestion.Transfer order = end.order();
+    // A new incoming transfer supersedes those that write to the same destination.
     List<TransferEnd> earlier =
         running().stream()
             .filter(other -> !order.sends() && !other.order().sends())

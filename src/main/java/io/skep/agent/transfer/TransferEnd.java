@@ -18,11 +18,11 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** This node's end of one transfer: its connection, its thread, and how far it is. Thread-safe. */
+/** This node's end of one image or volume transfer: connection, thread, progress. Thread-safe. */
 final class TransferEnd implements Link {
   private static final Logger LOG = LoggerFactory.getLogger(TransferEnd.class);
 
-  /** How long the other end may be silent; it shows that it lives at each {@link #keepAlive}. */
+  /** How long the peer may send nothing; an idle peer sends a {@link #keepAlive}. */
   private static final Duration SILENCE = Duration.ofSeconds(45);
 
   private final AgentQuestion.Transfer order;
@@ -47,12 +47,12 @@ final class TransferEnd implements Link {
     return ended.copy();
   }
 
-  /** Does the work on the calling thread. */
+  /** Connects and runs the carrier on the calling thread. */
   <C extends Cargo> void run(NodeTransfers.Dialer dialer, Carrier<C> carrier) {
     thread = Thread.currentThread();
     boolean whole = false;
     if (failure.get() != null) {
-      Thread.currentThread().interrupt(); // A manager would wait for the other end.
+      Thread.currentThread().interrupt(); // Already cancelled: don't wait at the relay.
     }
     try (Socket opened = dialer.dial(order.ticket())) {
       socket = opened;
@@ -94,7 +94,7 @@ final class TransferEnd implements Link {
     }
   }
 
-  /** Ends the work soon, unless it has ended. */
+  /** Aborts the transfer, unless it has finished. Does not wait for its thread. */
   void cancel(String why) {
     if (!ended.isDone()) {
       fail(new BrokenLink(why));
@@ -107,7 +107,7 @@ final class TransferEnd implements Link {
     }
   }
 
-  /** May block for as long as the other end does not read. */
+  /** Sends a keep-alive. May block for as long as the peer does not read. */
   void keepAlive() {
     EncryptedStreams open = streams;
     try {

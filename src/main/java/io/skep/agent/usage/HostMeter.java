@@ -21,15 +21,14 @@ import java.util.stream.Stream;
 public final class HostMeter {
   private final Path proc;
 
-  /** A disk that hangs must not take another thread with each question. */
+  /** Allows one read at a time, so that a hung disk does not block a thread per request. */
   private final Semaphore turn = new Semaphore(1);
 
-  /** Creates a meter that reads the kernel's files in this directory. */
   public HostMeter(Path proc) {
     this.proc = proc;
   }
 
-  /** Lists each file system once, under the first of these directories that is on it. Blocks. */
+  /** Measures the host and the file systems of the given directories, each once. Blocks. */
   public AgentAnswer read(List<Path> directories) throws InterruptedException {
     if (!turn.tryAcquire(1, TimeUnit.SECONDS)) {
       return new AgentAnswer.Unable("one of its disks does not answer");

@@ -13,11 +13,12 @@ import java.util.TreeMap;
 import java.util.function.Function;
 
 /**
- * What the slots on this node have used. The tasks of a slot share one ring, so that a crash loop
- * takes no more memory than a task that stays. Thread-safe.
+ * The recent CPU and memory usage of each service slot on this node. The tasks of a slot share one
+ * ring buffer, so that a crash loop takes no more memory than a long-running task. A tick is a time
+ * divided by the sampling interval. Thread-safe.
  */
 final class UsageHistory {
-  /** At 6 kB each. */
+  /** Each slot takes 6 kB. */
   private static final int MOST_SLOTS = 1000;
 
   record Key(String service, long slot) {}
@@ -26,7 +27,7 @@ final class UsageHistory {
 
   private final long interval;
 
-  /** The one that was sampled longest ago is the first. */
+  /** Ordered from least to most recently sampled. */
   private final SequencedMap<Key, Kept> slots = new LinkedHashMap<>();
 
   UsageHistory(Duration interval) {
@@ -43,7 +44,7 @@ final class UsageHistory {
     }
   }
 
-  /** Forgets the slots without recent samples, and those from before the clock was set back. */
+  /** Removes the slots without recent samples, and those sampled before the clock went back. */
   synchronized void tidy(long tick) {
     slots
         .values()
@@ -51,9 +52,10 @@ final class UsageHistory {
   }
 
   /**
-   * Answers a manager.
+   * Builds the response to a manager's usage query.
    *
-   * @param now this node's time; if the manager's differs by whole intervals, the samples are moved
+   * @param now this node's time in milliseconds; if the manager's differs by whole intervals, the
+   *     samples are shifted to match
    */
   synchronized UsageReport report(AgentQuestion.ReadUsage asked, long now) {
     long end = asked.end() + (now - asked.now()) / interval * interval;

@@ -5,11 +5,11 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 
-/** The samples of the last ticks. A tick is a time divided by the interval. */
+/** A ring buffer of CPU and memory samples, one per tick (time divided by sampling interval). */
 final class UsageRing {
   static final int TICKS = 720;
 
-  /** Cores and bytes; NaN without a sample. */
+  /** In cores; NaN marks a tick without a sample. */
   private final float[] cpu = new float[TICKS];
 
   private final float[] memory = new float[TICKS];
@@ -24,7 +24,7 @@ final class UsageRing {
     return last;
   }
 
-  /** Adds to what other tasks have used in this tick. */
+  /** Adds a sample to whatever other tasks have already used in the same tick. */
   void add(long tick, float cores, float bytes) {
     for (long skipped = Math.max(last, tick - TICKS) + 1; skipped <= tick; skipped++) {
       cpu[place(skipped)] = Float.NaN;
@@ -54,9 +54,10 @@ final class UsageRing {
   }
 
   /**
-   * Sums the samples up in steps. The sample of a tick tells of the interval before it.
+   * Downsamples to {@code count} steps with the average CPU and peak memory of each, or -1 without
+   * samples. A tick's sample covers the interval before it. All times are in milliseconds.
    *
-   * @param end of the last step; this and the other times are in milliseconds
+   * @param end the end of the last step
    */
   UsageReport.Points points(long interval, long end, long step, int count) {
     List<Long> microCpus = new ArrayList<>();

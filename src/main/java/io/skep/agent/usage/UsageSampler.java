@@ -22,23 +22,19 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Samples the running tasks of this node. The agent tells it which they are and when to sample, so
- * it needs neither a thread nor a list from the engine. Thread-safe.
+ * Samples the CPU and memory usage of this node's running tasks, once per tick (time divided by the
+ * sampling interval). The agent supplies the tasks and triggers each round, so this class needs
+ * neither a thread nor a container list from the engine. Thread-safe.
  */
 public final class UsageSampler {
   private static final Logger LOG = LoggerFactory.getLogger(UsageSampler.class);
 
-  /** Every how many ticks the engine is asked, where the kernel's files cannot be read. */
+  /** Ticks between samples that need the engine's API, because cgroup files are unreadable. */
   private static final int COSTLY_TICKS = 6;
 
   private record Reading(Instant time, long tick, ContainerUsage usage) {}
 
-  /**
-   * A task of this node.
-   *
-   * @param container null unless it runs
-   * @param last null before the first reading
-   */
+  /** A task. The container ID is null unless it runs, and the sample null until the first. */
   private record Followed(
       UsageHistory.Key key, @Nullable String container, @Nullable Reading last) {}
 
@@ -49,11 +45,7 @@ public final class UsageSampler {
   private final Map<TaskId, Followed> tasks = new ConcurrentHashMap<>();
   private final AtomicBoolean sampling = new AtomicBoolean();
 
-  /**
-   * Creates a sampler without tasks.
-   *
-   * @param engine as {@link io.skep.agent.engine.Engine#usage}
-   */
+  /** The function returns a container's usage from the engine, given the container's ID. */
   public UsageSampler(
       UsageSettings settings,
       Function<String, Optional<ContainerUsage>> engine,
@@ -64,23 +56,18 @@ public final class UsageSampler {
     this.history = new UsageHistory(settings.interval());
   }
 
-  /** Its settings. */
   public UsageSettings settings() {
     return settings;
   }
 
-  /** Learns of a task, which is sampled once it is {@link #reported} to run. */
+  /** Registers a task, which is sampled once it is {@link #reported} as running. */
   public void assigned(AssignedTask task) {
     tasks.putIfAbsent(
         task.id(),
         new Followed(new UsageHistory.Key(task.serviceId().value(), task.slot()), null, null));
   }
 
-  /**
-   * Learns of a task's status.
-   *
-   * @param fresh whether it is news, so that a container that runs has just started
-   */
+  /** Records a task's status. If the status is new, a running container has just started. */
   public void reported(TaskId id, TaskStatus status, boolean fresh) {
     TaskState state = status.state();
     ContainerStatus container = status.containerStatus();
@@ -98,7 +85,7 @@ public final class UsageSampler {
     }
   }
 
-  /** Stops sampling a task. What it has used is kept. */
+  /** Stops sampling a task, but retains its history. */
   public void forget(TaskId id) {
     tasks.remove(id);
   }
@@ -106,11 +93,11 @@ public final class UsageSampler {
   /** Returns the time until the next sample is due. */
   public Duration untilNext() {
     long interval = settings.interval().toMillis();
-    // A little late, so that an early timer does not sample the same tick again.
+    // Aim slightly late, so that an early timer does not sample the same tick again.
     return Duration.ofMillis(interval - Math.floorMod(clock.millis(), interval) + interval / 20);
   }
 
-  /** Reads all containers, unless the last round still does. Blocks. */
+  /** Samples all containers, unless the previous round is still running. Blocks. */
   public void sample() {
     if (!sampling.compareAndSet(false, true)) {
       return;
@@ -146,7 +133,7 @@ public final class UsageSampler {
     if (last == null || !now.time().isAfter(last.time())) {
       return;
     }
-    // A task that has just started has used nothing in the rest of the interval.
+    // A task that has just started used nothing earlier in the interval, so average over all of it.
     long span = Math.max(Duration.between(last.time(), now.time()).toNanos(), shortestSpan(last));
     float cores = (float) Math.max(0, now.usage().cpuNanos() - last.usage().cpuNanos()) / span;
     for (long tick = Math.max(last.tick(), now.tick() - 2 * COSTLY_TICKS) + 1;
@@ -164,7 +151,6 @@ public final class UsageSampler {
     return Math.floorDiv(time.toEpochMilli(), settings.interval().toMillis());
   }
 
-  /** Answers a manager. */
   public AgentAnswer answer(AgentQuestion.ReadUsage question) {
     return settings.enabled()
         ? history.report(question, clock.millis())

@@ -3,16 +3,10 @@ package io.skep.agent.usage;
 import com.typesafe.config.Config;
 import java.time.Duration;
 
-/**
- * The settings of {@code skep.usage}.
- *
- * @param interval the time between two samples
- */
+/** The settings of {@code skep.usage}: whether, and how often, task usage is sampled. */
 public record UsageSettings(boolean enabled, Duration interval) {
-  /** Those of a node that measures nothing. */
   public static final UsageSettings OFF = new UsageSettings(false, Duration.ofSeconds(10));
 
-  /** Checks the interval. */
   public UsageSettings {
     if (interval.toSeconds() < 1 || interval.compareTo(Duration.ofMinutes(5)) > 0) {
       throw new IllegalArgumentException(
@@ -20,7 +14,6 @@ public record UsageSettings(boolean enabled, Duration interval) {
     }
   }
 
-  /** Reads them from the daemon's settings. */
   public static UsageSettings of(Config all) {
     return new UsageSettings(
         all.getBoolean("skep.usage.enabled"), all.getDuration("skep.usage.interval"));

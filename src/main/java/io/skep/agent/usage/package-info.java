@@ -1,4 +1,4 @@
-/** Keeps what the tasks of this node have used lately, in memory. */
+/** Samples the CPU and memory usage of this node's tasks, and retains recent samples in memory. */
 @NullMarked
 package io.skep.agent.usage;
 

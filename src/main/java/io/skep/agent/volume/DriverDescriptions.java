@@ -12,11 +12,11 @@ import java.util.concurrent.ConcurrentHashMap;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** What the drivers of this node say of it. Thread-safe. */
+/** Queries and caches what each CSI driver on this node reports about the node. Thread-safe. */
 final class DriverDescriptions {
   private static final Logger LOG = LoggerFactory.getLogger(DriverDescriptions.class);
 
-  /** A driver that hangs must not hold up the node's description for long. */
+  /** Short, so that a hung driver does not delay the node's description for long. */
   private static final Duration LIMIT = Duration.ofSeconds(5);
 
   private final VolumeDrivers drivers;
@@ -27,7 +27,7 @@ final class DriverDescriptions {
     this.drivers = drivers;
   }
 
-  /** Asks all drivers. One that has answered before stays, so that it can restart unnoticed. */
+  /** Queries all drivers. One that fails keeps its last result, to hide a driver restart. */
   List<CsiInfo> read() {
     try {
       List<String> names = drivers.names();
@@ -52,12 +52,12 @@ final class DriverDescriptions {
     }
   }
 
-  /** Returns what is wrong with the drivers that did not answer the last time. */
+  /** Returns the errors of the drivers whose last query failed. */
   List<String> troubles() {
     return List.copyOf(new TreeMap<>(troubles).values());
   }
 
-  /** Whether a driver has never answered, as one that is still starting. */
+  /** Whether some driver has never responded, for example because it is still starting. */
   boolean lacksOne() {
     return !known.keySet().containsAll(troubles.keySet());
   }

@@ -13,7 +13,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** The drivers on this host: those of the settings, and the plugins of its engine. */
+/** The CSI drivers on this host: those configured by socket path, and the engine's plugins. */
 public record HostDrivers(Engine engine, VolumeSettings settings) implements VolumeDrivers {
   private static final String NODE = "docker.csinode/1.0";
   private static final String CONTROLLER = "docker.csicontroller/1.0";

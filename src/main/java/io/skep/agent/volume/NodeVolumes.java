@@ -32,17 +32,17 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Mounts and unmounts cluster volumes when the leader asks, and lets tasks start with them. It
- * stores nothing: after a restart, no task starts until the leader has asked again. Thread-safe;
- * the answers block.
+ * Mounts and unmounts cluster (CSI) volumes at the leader's request. Each mount request grants its
+ * tasks a short-lived permit to start. Nothing is persisted, so after a restart no task starts
+ * until the leader repeats its request. Thread-safe; mounting and unmounting block.
  */
 public final class NodeVolumes {
   private static final Logger LOG = LoggerFactory.getLogger(NodeVolumes.class);
 
-  /** A first mount may have to make or check a file system. */
+  /** Generous, because a first mount may have to create or check a file system. */
   private static final Duration LIMIT = Duration.ofMinutes(2);
 
-  /** A node that was frozen must not start a task whose volume has moved meanwhile. */
+  /** Short, so that a node that was frozen does not start a task whose volume has moved. */
   private static final Duration PERMIT = Duration.ofSeconds(10);
 
   private static final int REMEMBERED = 10_000;
@@ -74,22 +74,22 @@ public final class NodeVolumes {
     this.descriptions = new DriverDescriptions(drivers);
   }
 
-  /** Returns the engine's description of the node with what its drivers say. */
+  /** Adds the information from the CSI drivers to the engine's description of the node. */
   public NodeDescription withDrivers(NodeDescription ofEngine) {
     return ofEngine.withDrivers(descriptions.read());
   }
 
-  /** Whether the next description may have a driver more. */
+  /** Whether a driver has not responded yet, so that a later description may include it. */
   public boolean awaitsDriver() {
     return descriptions.lacksOne();
   }
 
-  /** Returns what is wrong with the drivers of this node; empty if all answer. */
+  /** Returns the errors of this node's drivers; empty if all respond. */
   public List<String> troubles() {
     return descriptions.troubles();
   }
 
-  /** Mounts a volume; then its tasks may start for a few seconds. */
+  /** Mounts a volume, and permits its tasks to start within the next few seconds. */
   public AgentAnswer mount(AgentQuestion.MountVolume asked) {
     VolumeHandle handle = asked.volume();
     return alone(
@@ -122,11 +122,7 @@ public final class NodeVolumes {
     return mounts;
   }
 
-  /**
-   * Confirms that tasks cannot use a volume any more, and unmounts it after the last.
-   *
-   * @param self the id of this node
-   */
+  /** Confirms that tasks can no longer use a volume; unmounts it if the request is for all. */
   public AgentAnswer unmount(AgentQuestion.UnmountVolume asked, NodeId self) {
     VolumeHandle handle = asked.volume();
     Predicate<TaskId> concerned = task -> asked.tasks().isEmpty() || asked.tasks().contains(task);
@@ -164,7 +160,10 @@ public final class NodeVolumes {
     return drivers.open(handle.driver(), System.nanoTime() + limit.toNanos());
   }
 
-  /** Does the work unless the question is outdated, or the last one is still being answered. */
+  /**
+   * Runs the work unless the request is outdated or the volume is busy. The consumer runs first,
+   * under the lock, even if the volume is busy.
+   */
   private AgentAnswer alone(
       VolumeHandle handle, long version, Consumer<Local> first, Function<Local, AgentAnswer> work) {
     Local local;
@@ -203,9 +202,9 @@ public final class NodeVolumes {
   }
 
   /**
-   * Returns the mounts of a task that may start now, and keeps them until {@link #started}.
+   * Returns the mounts of a task, and protects them from unmounting until {@link #started}.
    *
-   * @return empty if it has to wait for one of them
+   * @return empty if the task has no valid permit for one of its volumes
    */
   public synchronized Optional<Map<VolumeId, VolumeDriver.Mounted>> starting(AssignedTask task) {
     Map<VolumeId, VolumeDriver.Mounted> mounts = new HashMap<>();
@@ -223,12 +222,12 @@ public final class NodeVolumes {
     return Optional.of(mounts);
   }
 
-  /** Ends the attempt to start a task, however it went. */
+  /** Ends the attempt to start a task, whether or not it succeeded. */
   public synchronized void started(TaskId task) {
     starting.remove(task);
   }
 
-  /** Unmounts what it can, as the node has removed its tasks and leaves the swarm. */
+  /** Unmounts all volumes, best effort, when the node leaves the swarm and has no tasks left. */
   public void leave() {
     List<VolumeHandle> mounted;
     synchronized (this) {

@@ -13,18 +13,18 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 
-/** Puts the cluster volumes of a task into the request for its container. */
+/** Adds the mounted cluster volumes of a task to the request that creates its container. */
 public record VolumeMounts(List<TaskVolume> volumes, Map<VolumeId, VolumeDriver.Mounted> mounted) {
 
   /**
-   * Returns the request with a bind mount or a device for each cluster mount. Read-only is the
-   * engine's to enforce, as a driver's own flag may not reach the container.
+   * Returns the request with a bind mount or a device for each cluster mount. The engine enforces
+   * read-only access, because a driver's own flag may not reach the container.
    */
   public ContainerRequest addTo(ContainerRequest request) {
     ContainerSpec spec = request.spec();
     List<Mount> mounts = new ArrayList<>();
     List<DeviceLabel.Mapping> devices = new ArrayList<>(request.devices().mappings());
-    // Templates in a target are expanded by now, but the order is the same.
+    // Match by position, not by target, because templates in the targets are already expanded.
     var next = volumes.iterator();
     for (Mount mount : Objects.requireNonNullElse(spec.mounts(), List.<Mount>of())) {
       if (!ClusterMount.TYPE.equals(mount.type())) {
@@ -44,7 +44,6 @@ public record VolumeMounts(List<TaskVolume> volumes, Map<VolumeId, VolumeDriver.
         new DeviceLabel(devices, request.devices().cdiNames()));
   }
 
-  /** Whether all are still mounted. */
   public boolean areIntact() {
     return mounted.values().stream().allMatch(VolumeDriver.Mounted::isIntact);
   }

@@ -9,18 +9,14 @@ import java.util.regex.Pattern;
 /**
  * The settings of {@code skep.volumes}.
  *
- * @param drivers the sockets of drivers that are no plugins of the engine, by name
- * @param folder where those mount their volumes
+ * @param drivers the sockets of CSI drivers that are not engine plugins, by driver name
+ * @param folder the directory in which those drivers mount their volumes
  */
 public record VolumeSettings(Map<String, Path> drivers, Path folder) {
   private static final Pattern ENTRY =
       Pattern.compile("([a-zA-Z0-9][a-zA-Z0-9_.-]*)=(?:unix://)?(/[^\\x00]+)");
 
-  /**
-   * Reads them from the daemon's settings.
-   *
-   * @throws IllegalArgumentException with the value and what was expected
-   */
+  /** Parses the settings; an invalid value causes an {@link IllegalArgumentException}. */
   public static VolumeSettings of(Config all) {
     Map<String, Path> drivers = new TreeMap<>();
     for (String entry : all.getStringList("skep.volumes.drivers")) {

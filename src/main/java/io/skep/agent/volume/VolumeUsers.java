@@ -14,16 +14,17 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
 
-/** The containers on this host's engine that mount cluster volumes. */
+/** Finds the containers on this host's engine that mount a cluster volume. */
 record VolumeUsers(Engine engine) {
-  /** The default of a service, whose own value is not known here. */
+  /** The default stop grace period, because the service's own is not known here. */
   private static final Duration GRACE = Duration.ofSeconds(10);
 
   /**
-   * Returns the answer if a container keeps a volume from being given up.
+   * Returns a refusal if a container prevents the volume from being released.
    *
-   * <p>Containers that were never started are removed, as the engine may yet get to a lost request.
-   * Those of the holder are stopped if the host has become another node, as nothing else would.
+   * <p>Removes containers that were never started, because the engine may still process a start
+   * request that seemed lost. If this host has rejoined under a new node ID, also stops the
+   * containers of the old node that held the volume, because nothing else would.
    */
   Optional<AgentAnswer> obstacle(
       AgentQuestion.UnmountVolume asked, NodeId self, Predicate<TaskId> concerned) {

@@ -1,4 +1,4 @@
-/** Cluster volumes on a node: finding its drivers, mounting, and letting tasks start. */
+/** Cluster (CSI) volumes on a node: finding drivers, mounting, and gating the start of tasks. */
 @NullMarked
 package io.skep.agent.volume;
 
