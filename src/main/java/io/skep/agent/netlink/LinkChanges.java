@@ -12,7 +12,6 @@ public final class LinkChanges {
   private static final int NEW_ADDRESS = 20;
   private static final int DELETE_ADDRESS = 21;
   private static final int NAMESPACE = 19;
-
   private static final int GROUP = 27;
   private static final int PORT_KIND = 4;
   private static final int PORT_LEARNING = 8;
@@ -22,8 +21,13 @@ public final class LinkChanges {
   private static final int VXLAN_LEARNING = 7;
   private static final int VXLAN_SOURCE_PORTS = 10;
   private static final int VXLAN_PROXY = 11;
+  private static final int IFA_ADDRESS = 1;
   private static final byte NO_DUPLICATE_DETECTION = 2;
+  private static final byte RT_SCOPE_UNIVERSE = 0;
   private static final byte SCOPE_HOST = (byte) 254;
+  private static final int IFI_INDEX_OFFSET = 4;
+  private static final int IFI_FLAGS_OFFSET = 8;
+  private static final int IFI_CHANGE_OFFSET = 12;
   private static final byte[] OFF = {0};
   private static final byte[] ON = {1};
 
@@ -114,9 +118,9 @@ public final class LinkChanges {
 
   private static byte[] header(int device, int flags, int changed) {
     return NetlinkRequest.header(Links.LINK_HEADER)
-        .putInt(4, device)
-        .putInt(8, flags)
-        .putInt(12, changed)
+        .putInt(IFI_INDEX_OFFSET, device)
+        .putInt(IFI_FLAGS_OFFSET, flags)
+        .putInt(IFI_CHANGE_OFFSET, changed)
         .array();
   }
 
@@ -170,7 +174,7 @@ public final class LinkChanges {
 
   /** Adds an address that is usable immediately, without duplicate address detection. */
   public static NetlinkRequest addAddress(int device, Address address) {
-    return address(NEW_ADDRESS, NetlinkRequest.REPLACE, device, address, (byte) 0);
+    return address(NEW_ADDRESS, NetlinkRequest.REPLACE, device, address, RT_SCOPE_UNIVERSE);
   }
 
   /** Adds an address of host scope, which is never the source of packets to other hosts. */
@@ -179,7 +183,7 @@ public final class LinkChanges {
   }
 
   public static NetlinkRequest deleteAddress(int device, Address address) {
-    return address(DELETE_ADDRESS, 0, device, address, (byte) 0);
+    return address(DELETE_ADDRESS, 0, device, address, RT_SCOPE_UNIVERSE);
   }
 
   private static NetlinkRequest address(int verb, int flags, int device, Address own, byte scope) {
@@ -193,6 +197,6 @@ public final class LinkChanges {
     return new NetlinkRequest()
         .message(verb, flags, header)
         .attribute(Links.OWN_ADDRESS, own.ip())
-        .attribute(Links.ADDRESS, own.ip());
+        .attribute(IFA_ADDRESS, own.ip());
   }
 }

@@ -43,6 +43,12 @@ public record Links(Map<String, Link> byName) {
   private static final int PEER = 5;
   private static final int DETAILS = 29;
   private static final int NO_STATISTICS = 8;
+  private static final int IFA_ADDRESS = 1;
+  private static final int IFI_INDEX_OFFSET = 4;
+  private static final int IFI_FLAGS_OFFSET = 8;
+  private static final int IFA_FAMILY_OFFSET = 0;
+  private static final int IFA_PREFIXLEN_OFFSET = 1;
+  private static final int IFA_INDEX_OFFSET = 4;
 
   /**
    * A network device.
@@ -116,7 +122,7 @@ public record Links(Map<String, Link> byName) {
   public static int index(Netlink kernel, String name) throws IOException {
     NetlinkRequest request =
         new NetlinkRequest().message(GET_LINKS, 0, new byte[LINK_HEADER]).attribute(NAME, name);
-    return kernel.list(request, body -> Optional.of(body.getInt(4))).getFirst();
+    return kernel.list(request, body -> Optional.of(body.getInt(IFI_INDEX_OFFSET))).getFirst();
   }
 
   private static NetlinkRequest all(int type, int header) {
@@ -126,20 +132,23 @@ public record Links(Map<String, Link> byName) {
   private static Optional<Map.Entry<Integer, Address>> address(ByteBuffer body) {
     NetlinkAttributes attributes = NetlinkAttributes.behind(ADDRESS_HEADER, body);
     NetlinkAttributes own = attributes.get(OWN_ADDRESS);
-    NetlinkAttributes address = own.isEmpty() ? attributes.get(ADDRESS) : own;
-    return Address.isIp(body.get(0))
-        ? Optional.of(Map.entry(body.getInt(4), Address.read(body.get(0), address, body.get(1))))
+    NetlinkAttributes address = own.isEmpty() ? attributes.get(IFA_ADDRESS) : own;
+    return Address.isIp(body.get(IFA_FAMILY_OFFSET))
+        ? Optional.of(
+            Map.entry(
+                body.getInt(IFA_INDEX_OFFSET),
+                Address.read(body.get(IFA_FAMILY_OFFSET), address, body.get(IFA_PREFIXLEN_OFFSET))))
         : Optional.empty();
   }
 
   static Link link(ByteBuffer body, Map<Integer, List<Address>> addresses) {
     NetlinkAttributes attributes = NetlinkAttributes.behind(LINK_HEADER, body);
     NetlinkAttributes info = attributes.get(INFO);
-    int index = body.getInt(4);
+    int index = body.getInt(IFI_INDEX_OFFSET);
     return new Link(
         index,
         attributes.get(NAME).text(),
-        body.getInt(8),
+        body.getInt(IFI_FLAGS_OFFSET),
         attributes.get(MASTER).number(),
         attributes.get(PEER).number(),
         attributes.get(MTU).number(),

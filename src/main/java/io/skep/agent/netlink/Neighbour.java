@@ -21,19 +21,28 @@ public record Neighbour(Table table, int device, String mac, String address) imp
   private static final int DELETE = 29;
   private static final int GET = 30;
   private static final int HEADER = 12;
+  private static final byte AF_UNSPEC = 0;
   private static final byte OF_BRIDGES = 7;
   private static final int DESTINATION = 1;
   private static final int HARDWARE_ADDRESS = 2;
+  private static final int NUD_REACHABLE = 0x2;
+  private static final int NUD_NOARP = 0x40;
   private static final int PERMANENT = 0x80;
+  private static final int NTF_SELF = 0x2;
+  private static final int NTF_MASTER = 0x4;
   private static final int STICKY = 0x40;
+  private static final int NDM_FAMILY_OFFSET = 0;
+  private static final int NDM_IFINDEX_OFFSET = 4;
+  private static final int NDM_STATE_OFFSET = 8;
+  private static final int NDM_FLAGS_OFFSET = 10;
 
   public enum Table {
     /** The table of ARP and IPv6 neighbour discovery ({@code ip neighbour}). */
     ADDRESSES(PERMANENT, 0),
     /** The FDB of a VXLAN device, which maps MAC addresses to remote hosts. */
-    VXLAN(PERMANENT | 0x40, 0x2),
+    VXLAN(PERMANENT | NUD_NOARP, NTF_SELF),
     /** The FDB of the device's bridge. Entries are sticky, so no other port can take a MAC. */
-    BRIDGE(0x42, 0x4 | STICKY);
+    BRIDGE(NUD_NOARP | NUD_REACHABLE, NTF_MASTER | STICKY);
 
     private final int state;
     private final int flags;
@@ -47,12 +56,13 @@ public record Neighbour(Table table, int device, String mac, String address) imp
   /** Reads the static entries of the devices with these indexes. */
   public static List<Neighbour> read(Netlink kernel, Set<Integer> devices) throws IOException {
     List<Neighbour> all = new ArrayList<>();
-    for (byte family : devices.isEmpty() ? new byte[0] : new byte[] {0, OF_BRIDGES}) {
+    for (byte family : devices.isEmpty() ? new byte[0] : new byte[] {AF_UNSPEC, OF_BRIDGES}) {
       byte[] header = NetlinkRequest.header(HEADER).put(family).array();
       all.addAll(
           kernel.list(
               new NetlinkRequest().message(GET, NetlinkRequest.ALL, header),
-              body -> devices.contains(body.getInt(4)) ? of(body) : Optional.empty()));
+              body ->
+                  devices.contains(body.getInt(NDM_IFINDEX_OFFSET)) ? of(body) : Optional.empty()));
     }
     return all;
   }
@@ -61,16 +71,22 @@ public record Neighbour(Table table, int device, String mac, String address) imp
     NetlinkAttributes attributes = NetlinkAttributes.behind(HEADER, body);
     NetlinkAttributes to = attributes.get(DESTINATION);
     Table table =
-        body.get(0) != OF_BRIDGES ? Table.ADDRESSES : to.isEmpty() ? Table.BRIDGE : Table.VXLAN;
+        body.get(NDM_FAMILY_OFFSET) != OF_BRIDGES
+            ? Table.ADDRESSES
+            : to.isEmpty() ? Table.BRIDGE : Table.VXLAN;
     boolean permanent =
         switch (table) {
-          case ADDRESSES -> (body.getShort(8) & PERMANENT) != 0;
+          case ADDRESSES -> (body.getShort(NDM_STATE_OFFSET) & PERMANENT) != 0;
           case VXLAN -> true;
-          case BRIDGE -> (body.get(10) & STICKY) != 0;
+          case BRIDGE -> (body.get(NDM_FLAGS_OFFSET) & STICKY) != 0;
         };
     String address = to.isEmpty() ? "" : IpBlock.text(to.bytes());
     return Optional.of(
-            new Neighbour(table, body.getInt(4), attributes.get(HARDWARE_ADDRESS).mac(), address))
+            new Neighbour(
+                table,
+                body.getInt(NDM_IFINDEX_OFFSET),
+                attributes.get(HARDWARE_ADDRESS).mac(),
+                address))
         .filter(_ -> permanent);
   }
 
@@ -88,9 +104,9 @@ public record Neighbour(Table table, int device, String mac, String address) imp
     ByteBuffer header =
         NetlinkRequest.header(HEADER)
             .put(table == Table.ADDRESSES ? Address.of(address).family() : OF_BRIDGES)
-            .putInt(4, device)
-            .putShort(8, (short) table.state)
-            .put(10, (byte) table.flags);
+            .putInt(NDM_IFINDEX_OFFSET, device)
+            .putShort(NDM_STATE_OFFSET, (short) table.state)
+            .put(NDM_FLAGS_OFFSET, (byte) table.flags);
     NetlinkRequest request =
         new NetlinkRequest().message(verb, flags, header).mac(HARDWARE_ADDRESS, mac);
     return withAddress ? request.attribute(DESTINATION, InetAddress.ofLiteral(address)) : request;

@@ -26,7 +26,6 @@ import java.util.function.Function;
  */
 public final class Netlink implements Closeable {
   public static final int ROUTE = 0;
-
   public static final int NETFILTER = 12;
 
   private static final ValueLayout.OfInt INT = ValueLayout.JAVA_INT;
@@ -50,9 +49,15 @@ public final class Netlink implements Closeable {
   private static final int HAS_REASON = 0x200;
   private static final int REASON = 1;
   private static final int OPTIONS = 270;
+  private static final int NETLINK_CAP_ACK = 10;
+  private static final int NETLINK_EXT_ACK = 11;
+  private static final int NETLINK_GET_STRICT_CHK = 12;
+  private static final int NLMSG_ALIGNTO = 4;
+  private static final int NLMSG_TYPE_OFFSET = 4;
+  private static final int NLMSG_FLAGS_OFFSET = 6;
 
   /** Errors omit the request and carry a message, and dumps honour their filters. */
-  private static final int[] PRECISE = {10, 11, 12};
+  private static final int[] PRECISE = {NETLINK_CAP_ACK, NETLINK_EXT_ACK, NETLINK_GET_STRICT_CHK};
 
   /** How often to try a dump that concurrent changes keep interrupting. */
   private static final int TRIES = 20;
@@ -172,9 +177,11 @@ public final class Netlink implements Closeable {
       ByteBuffer part = room.asByteBuffer().order(ByteOrder.nativeOrder());
       int count = 0;
       for (long length = receive(room); length > 0; length = count < most ? receive(room) : 0) {
-        for (int at = 0; at < length; at += (part.getInt(at) + 3) & ~3) {
-          int type = part.getShort(at + 4);
-          int flags = part.getShort(at + 6);
+        for (int at = 0;
+            at < length;
+            at += (part.getInt(at) + NLMSG_ALIGNTO - 1) & ~(NLMSG_ALIGNTO - 1)) {
+          int type = part.getShort(at + NLMSG_TYPE_OFFSET);
+          int flags = part.getShort(at + NLMSG_FLAGS_OFFSET);
           int head = NetlinkRequest.HEAD;
           ByteBuffer body = part.slice(at + head, part.getInt(at) - head).order(part.order());
           whole &= (flags & INTERRUPTED) == 0;

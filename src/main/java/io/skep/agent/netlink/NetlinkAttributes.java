@@ -8,7 +8,11 @@ import java.util.HexFormat;
 
 /** Reads the attributes of a netlink message. A missing attribute reads as empty, or as 0. */
 public record NetlinkAttributes(ByteBuffer data) {
+  // From linux/netlink.h.
   private static final int TYPE_BITS = 0x3fff;
+  private static final int NLA_TYPE_OFFSET = 2;
+  private static final int NLA_HDRLEN = 4;
+  private static final int NLA_ALIGNTO = 4;
 
   /** Returns the attributes that follow a header of the given size in a message body. */
   public static NetlinkAttributes behind(int header, ByteBuffer body) {
@@ -17,12 +21,13 @@ public record NetlinkAttributes(ByteBuffer data) {
 
   /** Returns the payload of an attribute, which may consist of nested attributes. */
   public NetlinkAttributes get(int type) {
-    for (int at = 0; at + 4 <= data.limit(); ) {
-      int length = Math.max(4, Short.toUnsignedInt(data.getShort(at)));
-      if ((data.getShort(at + 2) & TYPE_BITS) == type) {
-        return new NetlinkAttributes(data.slice(at + 4, length - 4).order(data.order()));
+    for (int at = 0; at + NLA_HDRLEN <= data.limit(); ) {
+      int length = Math.max(NLA_HDRLEN, Short.toUnsignedInt(data.getShort(at)));
+      if ((data.getShort(at + NLA_TYPE_OFFSET) & TYPE_BITS) == type) {
+        return new NetlinkAttributes(
+            data.slice(at + NLA_HDRLEN, length - NLA_HDRLEN).order(data.order()));
       }
-      at += (length + 3) & ~3;
+      at += (length + NLA_ALIGNTO - 1) & ~(NLA_ALIGNTO - 1);
     }
     return new NetlinkAttributes(data.slice(0, 0));
   }

@@ -28,13 +28,53 @@ public final class NetlinkEvents implements Closeable {
   private static final int READABLE = 0x1;
   private static final int OVERFLOWED = 0x8;
   private static final int POLLED = 8;
+  private static final int REVENTS_OFFSET = 6;
+  private static final int SOCKADDR_NL_BYTES = 12;
+  private static final int NL_GROUPS_OFFSET = 8;
+  private static final int RTMSG_BYTES = 12;
+  private static final int IFI_FAMILY_OFFSET = 0;
+  private static final int IFINDEX_OFFSET = 4; // In both ifaddrmsg and ndmsg.
+  private static final int AF_UNSPEC = 0;
   private static final int NEW_LINK = 16;
   private static final int DELETED_LINK = 17;
-  private static final int NEW_RULES = 10 << 8 | 15;
+  private static final int RTM_NEWADDR = 20;
+  private static final int RTM_DELADDR = 21;
+  private static final int RTM_NEWROUTE = 24;
+  private static final int RTM_DELROUTE = 25;
+  private static final int RTM_NEWNEIGH = 28;
+  private static final int RTM_DELNEIGH = 29;
+  private static final int RTM_NEWRULE = 32;
+  private static final int RTM_DELRULE = 33;
+  private static final int RTM_NEWNETCONF = 80;
+  private static final int NFNL_SUBSYS_NFTABLES = 10;
+  private static final int NFT_MSG_NEWGEN = 15;
+  private static final int NEW_RULES = NFNL_SUBSYS_NFTABLES << 8 | NFT_MSG_NEWGEN;
   private static final int ROUTE_DEVICE = 4;
-  private static final int ROUTE_GROUPS = groups(1, 3, 5, 7, 8, 9, 11, 19, 24, 25);
+  private static final int RTNLGRP_LINK = 1;
+  private static final int RTNLGRP_NEIGH = 3;
+  private static final int RTNLGRP_IPV4_IFADDR = 5;
+  private static final int RTNLGRP_IPV4_ROUTE = 7;
+  private static final int RTNLGRP_IPV4_RULE = 8;
+  private static final int RTNLGRP_IPV6_IFADDR = 9;
+  private static final int RTNLGRP_IPV6_ROUTE = 11;
+  private static final int RTNLGRP_IPV6_RULE = 19;
+  private static final int RTNLGRP_IPV4_NETCONF = 24;
+  private static final int RTNLGRP_IPV6_NETCONF = 25;
+  private static final int NFNLGRP_NFTABLES = 7;
 
-  private static final int NFTABLES_GROUPS = groups(7);
+  private static final int ROUTE_GROUPS =
+      groups(
+          RTNLGRP_LINK,
+          RTNLGRP_NEIGH,
+          RTNLGRP_IPV4_IFADDR,
+          RTNLGRP_IPV4_ROUTE,
+          RTNLGRP_IPV4_RULE,
+          RTNLGRP_IPV6_IFADDR,
+          RTNLGRP_IPV6_ROUTE,
+          RTNLGRP_IPV6_RULE,
+          RTNLGRP_IPV4_NETCONF,
+          RTNLGRP_IPV6_NETCONF);
+  private static final int NFTABLES_GROUPS = groups(NFNLGRP_NFTABLES);
 
   /** Is notified of all changes, including those that this process makes. */
   public interface Listener {
@@ -88,7 +128,10 @@ public final class NetlinkEvents implements Closeable {
   private static Netlink member(int protocol, int groups) throws IOException {
     Netlink socket = Netlink.open(0, protocol);
     byte[] address =
-        NetlinkRequest.header(12).putShort((short) Netlink.FAMILY).putInt(8, groups).array();
+        NetlinkRequest.header(SOCKADDR_NL_BYTES)
+            .putShort((short) Netlink.FAMILY)
+            .putInt(NL_GROUPS_OFFSET, groups)
+            .array();
     int result;
     try (Arena arena = Arena.ofConfined()) {
       MemorySegment place = arena.allocateFrom(ValueLayout.JAVA_BYTE, address);
@@ -143,19 +186,22 @@ public final class NetlinkEvents implements Closeable {
   }
 
   private static int happened(MemorySegment polled, long file) {
-    return polled.get(ValueLayout.JAVA_SHORT, file * POLLED + 6);
+    return polled.get(ValueLayout.JAVA_SHORT, file * POLLED + REVENTS_OFFSET);
   }
 
   private static void tell(int type, ByteBuffer body, Listener listener) {
     switch (type) {
       case NEW_LINK, DELETED_LINK -> {
         // A port that leaves its bridge also causes RTM_DELLINK, but with the family AF_BRIDGE.
-        listener.link(Links.link(body, Map.of()), type == DELETED_LINK && body.get(0) == 0);
+        listener.link(
+            Links.link(body, Map.of()),
+            type == DELETED_LINK && body.get(IFI_FAMILY_OFFSET) == AF_UNSPEC);
       }
-      case 20, 21, 28, 29 -> listener.onDevice(body.getInt(4));
-      case 24, 25 ->
-          listener.onDevice(NetlinkAttributes.behind(12, body).get(ROUTE_DEVICE).number());
-      case 32, 33, 80 -> listener.other();
+      case RTM_NEWADDR, RTM_DELADDR, RTM_NEWNEIGH, RTM_DELNEIGH ->
+          listener.onDevice(body.getInt(IFINDEX_OFFSET));
+      case RTM_NEWROUTE, RTM_DELROUTE ->
+          listener.onDevice(NetlinkAttributes.behind(RTMSG_BYTES, body).get(ROUTE_DEVICE).number());
+      case RTM_NEWRULE, RTM_DELRULE, RTM_NEWNETCONF -> listener.other();
       default -> {}
     }
   }

@@ -5,27 +5,32 @@ import java.util.Map;
 
 /** The kernel has rejected a netlink request. */
 final class NetlinkException extends IOException {
+  private static final int EPERM = 1;
   private static final int NO_ENTRY = 2;
   private static final int NO_ROUTE = 3;
-
+  private static final int EEXIST = 17;
   private static final int NO_DEVICE = 19;
+  private static final int EINVAL = 22;
+  private static final int EOPNOTSUPP = 95;
+  private static final int EADDRINUSE = 98;
   private static final int NO_ADDRESS = 99;
+  private static final int ENETDOWN = 100;
 
   private static final Map<Integer, String> WORDS =
       Map.of(
-          1,
+          EPERM,
           "operation not permitted",
-          17,
+          EEXIST,
           "it exists already",
           NO_DEVICE,
           "no such device",
-          22,
+          EINVAL,
           "invalid argument",
-          95,
+          EOPNOTSUPP,
           "the kernel does not support it",
-          98,
+          EADDRINUSE,
           "address already in use",
-          100,
+          ENETDOWN,
           "the device is down");
 
   private final int error;

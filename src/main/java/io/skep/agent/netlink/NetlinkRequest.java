@@ -9,19 +9,21 @@ import java.util.HexFormat;
 
 /** Builds one or more netlink messages, to be sent in one datagram. */
 public final class NetlinkRequest {
+  // From linux/netlink.h.
   public static final int HEAD = 16;
+  private static final int REQUEST = 1;
+  private static final int NLM_F_REPLACE = 0x100;
+  private static final int NLM_F_EXCL = 0x200;
+  private static final int NLM_F_CREATE = 0x400;
+  private static final int NESTED = 0x8000;
+  private static final int NLA_HDRLEN = 4;
+  private static final int NLA_ALIGNTO = 4;
 
   /** Requests all objects of a kind. */
   public static final int ALL = 0x300;
 
-  /** Creates an object, and fails if it exists. */
-  static final int CREATE = 0x600;
-
-  /** Creates an object, or replaces an existing one. */
-  static final int REPLACE = 0x500;
-
-  private static final int REQUEST = 1;
-  private static final int NESTED = 0x8000;
+  static final int CREATE = NLM_F_CREATE | NLM_F_EXCL;
+  static final int REPLACE = NLM_F_CREATE | NLM_F_REPLACE;
 
   private ByteBuffer bytes = ByteBuffer.allocate(256).order(ByteOrder.nativeOrder());
   private int message;
@@ -44,9 +46,9 @@ public final class NetlinkRequest {
 
   /** Adds an attribute to the current message. */
   public NetlinkRequest attribute(int type, byte[] value) {
-    room(4 + value.length + 3);
-    bytes.putShort((short) (4 + value.length)).putShort((short) type).put(value);
-    bytes.position((bytes.position() + 3) & ~3);
+    room(NLA_HDRLEN + value.length + NLA_ALIGNTO - 1);
+    bytes.putShort((short) (NLA_HDRLEN + value.length)).putShort((short) type).put(value);
+    bytes.position((bytes.position() + NLA_ALIGNTO - 1) & ~(NLA_ALIGNTO - 1));
     return grown();
   }
 

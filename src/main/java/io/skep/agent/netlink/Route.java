@@ -39,12 +39,20 @@ public record Route(Kind kind, int table, Address to, int device, String via, in
   private static final byte UNICAST = 1;
   private static final byte TO_HOST = 2;
   private static final byte BLACKHOLE = 6;
+  private static final byte RT_SCOPE_UNIVERSE = 0;
   private static final byte SCOPE_LINK = (byte) 253;
   private static final byte ANY_SCOPE = (byte) 255;
   private static final int ON_LINK = 4;
   private static final int CACHED = 0x200;
   private static final int WITH_TABLE = 0x1000;
   private static final int IPV6_METRIC = 1024;
+  private static final int RTM_FAMILY_OFFSET = 0;
+  private static final int RTM_DST_LEN_OFFSET = 1;
+  private static final int RTM_PROTOCOL_OFFSET = 5;
+  private static final int RTM_SCOPE_OFFSET = 6;
+  private static final int RTM_TYPE_OFFSET = 7;
+  private static final int RTM_FLAGS_OFFSET = 8;
+  private static final int RTNH_IFINDEX_OFFSET = 4;
 
   public enum Kind {
     /** Added by the kernel for a subnet in which the device has an address. */
@@ -88,7 +96,7 @@ public record Route(Kind kind, int table, Address to, int device, String via, in
   public static Optional<Route> chosen(Netlink kernel, Address from, int arrival, Address to)
       throws IOException {
     ByteBuffer header = NetlinkRequest.header(HEADER).put(to.family());
-    header.put((byte) to.length()).put((byte) from.length()).putInt(8, WITH_TABLE);
+    header.put((byte) to.length()).put((byte) from.length()).putInt(RTM_FLAGS_OFFSET, WITH_TABLE);
     NetlinkRequest request =
         new NetlinkRequest()
             .message(GET, 0, header)
@@ -107,24 +115,30 @@ public record Route(Kind kind, int table, Address to, int device, String via, in
   }
 
   private static Optional<Route> of(ByteBuffer body) {
-    return (body.getInt(8) & CACHED) == 0 ? read(body) : Optional.empty();
+    return (body.getInt(RTM_FLAGS_OFFSET) & CACHED) == 0 ? read(body) : Optional.empty();
   }
 
   private static Optional<Route> read(ByteBuffer body) {
-    byte type = body.get(7);
-    if (!Address.isIp(body.get(0)) || (type != UNICAST && type != TO_HOST && type != BLACKHOLE)) {
+    byte type = body.get(RTM_TYPE_OFFSET);
+    if (!Address.isIp(body.get(RTM_FAMILY_OFFSET))
+        || (type != UNICAST && type != TO_HOST && type != BLACKHOLE)) {
       return Optional.empty();
     }
     NetlinkAttributes attributes = NetlinkAttributes.behind(HEADER, body);
     NetlinkAttributes paths = attributes.get(PATHS);
     NetlinkAttributes router = attributes.get(ROUTER);
-    Kind unicast = body.get(5) == BY_KERNEL ? Kind.CONNECTED : Kind.ORDINARY;
+    Kind unicast = body.get(RTM_PROTOCOL_OFFSET) == BY_KERNEL ? Kind.CONNECTED : Kind.ORDINARY;
     return Optional.of(
         new Route(
             type == UNICAST ? unicast : type == TO_HOST ? Kind.LOCAL : Kind.BLACKHOLE,
             attributes.get(TABLE).number(),
-            Address.read(body.get(0), attributes.get(DESTINATION), body.get(1)),
-            paths.isEmpty() ? attributes.get(DEVICE).number() : paths.data().getInt(4),
+            Address.read(
+                body.get(RTM_FAMILY_OFFSET),
+                attributes.get(DESTINATION),
+                body.get(RTM_DST_LEN_OFFSET)),
+            paths.isEmpty()
+                ? attributes.get(DEVICE).number()
+                : paths.data().getInt(RTNH_IFINDEX_OFFSET),
             router.isEmpty() ? "" : IpBlock.text(router.bytes()),
             attributes.get(METRIC).number(),
             attributes.get(METRICS).get(MTU).number()));
@@ -137,9 +151,9 @@ public record Route(Kind kind, int table, Address to, int device, String via, in
         request(
             NEW,
             NetlinkRequest.REPLACE,
-            header(direct && !to.isIpv6() ? SCOPE_LINK : 0)
-                .put(5, BY_PROGRAM)
-                .putInt(8, via.isEmpty() || to.isIpv6() ? 0 : ON_LINK));
+            header(direct && !to.isIpv6() ? SCOPE_LINK : RT_SCOPE_UNIVERSE)
+                .put(RTM_PROTOCOL_OFFSET, BY_PROGRAM)
+                .putInt(RTM_FLAGS_OFFSET, via.isEmpty() || to.isIpv6() ? 0 : ON_LINK));
     return mtu == 0 ? request : request.nested(METRICS, () -> request.attribute(MTU, mtu));
   }
 
@@ -152,8 +166,8 @@ public record Route(Kind kind, int table, Address to, int device, String via, in
     return NetlinkRequest.header(HEADER)
         .put(to.family())
         .put((byte) to.length())
-        .put(6, scope)
-        .put(7, kind == Kind.BLACKHOLE ? BLACKHOLE : UNICAST);
+        .put(RTM_SCOPE_OFFSET, scope)
+        .put(RTM_TYPE_OFFSET, kind == Kind.BLACKHOLE ? BLACKHOLE : UNICAST);
   }
 
   private NetlinkRequest request(int verb, int flags, ByteBuffer header) {

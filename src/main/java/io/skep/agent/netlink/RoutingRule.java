@@ -43,7 +43,12 @@ public record RoutingRule(
   private static final int PROTOCOL = 21;
   private static final byte LOOKUP = 1;
   private static final byte GOTO = 2;
-  private static final byte[] BY_KERNEL = {2};
+  private static final int FIB_RULE_FAMILY_OFFSET = 0;
+  private static final int FIB_RULE_DST_LEN_OFFSET = 1;
+  private static final int FIB_RULE_SRC_LEN_OFFSET = 2;
+  private static final int FIB_RULE_ACTION_OFFSET = 7;
+  private static final byte RTPROT_KERNEL = 2;
+  private static final byte[] BY_KERNEL = {RTPROT_KERNEL};
 
   public static RoutingRule marked(boolean ipv6, int priority, int mark, int mask, int table) {
     Address any = Address.any(ipv6);
@@ -78,7 +83,10 @@ public record RoutingRule(
   public static List<RoutingRule> read(Netlink kernel) throws IOException {
     return kernel.list(
         new NetlinkRequest().message(GET, NetlinkRequest.ALL, new byte[HEADER]),
-        body -> Address.isIp(body.get(0)) ? Optional.of(of(body)) : Optional.empty());
+        body ->
+            Address.isIp(body.get(FIB_RULE_FAMILY_OFFSET))
+                ? Optional.of(of(body))
+                : Optional.empty());
   }
 
   private static RoutingRule of(ByteBuffer body) {
@@ -87,8 +95,14 @@ public record RoutingRule(
         attributes.get(PRIORITY).number(),
         attributes.get(MARK).number(),
         attributes.get(MASK).number(),
-        Address.read(body.get(0), attributes.get(SOURCE), body.get(2)),
-        Address.read(body.get(0), attributes.get(DESTINATION), body.get(1)),
+        Address.read(
+            body.get(FIB_RULE_FAMILY_OFFSET),
+            attributes.get(SOURCE),
+            body.get(FIB_RULE_SRC_LEN_OFFSET)),
+        Address.read(
+            body.get(FIB_RULE_FAMILY_OFFSET),
+            attributes.get(DESTINATION),
+            body.get(FIB_RULE_DST_LEN_OFFSET)),
         attributes.get(DEVICE).text(),
         attributes.get(TABLE).number(),
         attributes.get(TARGET).number(),
@@ -112,7 +126,7 @@ public record RoutingRule(
             .put(from.family())
             .put((byte) to.length())
             .put((byte) from.length())
-            .put(7, jump == 0 ? LOOKUP : GOTO);
+            .put(FIB_RULE_ACTION_OFFSET, jump == 0 ? LOOKUP : GOTO);
     NetlinkRequest request =
         new NetlinkRequest()
             .message(verb, flags, header)

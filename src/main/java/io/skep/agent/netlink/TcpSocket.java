@@ -11,7 +11,7 @@ public record TcpSocket(int port, boolean listens, Traffic sent, Traffic receive
   // From linux/sock_diag.h, inet_diag.h, tcp.h and netinet/tcp.h.
   private static final int SOCK_DIAG = 4;
   private static final int BY_FAMILY = 20;
-  private static final byte[] FAMILIES = {2, 10};
+  private static final byte[] FAMILIES = {Address.IPV4, Address.IPV6};
   private static final byte TCP = 6;
   private static final int ESTABLISHED = 1;
   private static final int SYN_RECEIVED = 3;
@@ -19,6 +19,9 @@ public record TcpSocket(int port, boolean listens, Traffic sent, Traffic receive
   private static final int REQUEST_HEADER = 56;
   private static final int HEADER = 72;
   private static final int INFO = 2;
+  private static final int IDIAG_STATES_OFFSET = 4;
+  private static final int IDIAG_STATE_OFFSET = 1;
+  private static final int IDIAG_SPORT_OFFSET = 4;
   private static final int LAST_SENT = 44;
   private static final int LAST_RECEIVED = 52;
   private static final int BYTES_RECEIVED = 128;
@@ -38,7 +41,7 @@ public record TcpSocket(int port, boolean listens, Traffic sent, Traffic receive
       for (byte family : FAMILIES) {
         ByteBuffer header = NetlinkRequest.header(REQUEST_HEADER);
         header.put(family).put(TCP).put((byte) (1 << (INFO - 1)));
-        header.putInt(4, 1 << ESTABLISHED | 1 << SYN_RECEIVED | 1 << LISTEN);
+        header.putInt(IDIAG_STATES_OFFSET, 1 << ESTABLISHED | 1 << SYN_RECEIVED | 1 << LISTEN);
         all.addAll(
             kernel.list(
                 new NetlinkRequest().message(BY_FAMILY, NetlinkRequest.ALL, header),
@@ -51,8 +54,8 @@ public record TcpSocket(int port, boolean listens, Traffic sent, Traffic receive
   private static TcpSocket of(ByteBuffer body) {
     ByteBuffer info = NetlinkAttributes.behind(HEADER, body).get(INFO).data();
     return new TcpSocket(
-        (int) new NetlinkAttributes(body.slice(4, Short.BYTES)).networkNumber(),
-        body.get(1) == LISTEN,
+        (int) new NetlinkAttributes(body.slice(IDIAG_SPORT_OFFSET, Short.BYTES)).networkNumber(),
+        body.get(IDIAG_STATE_OFFSET) == LISTEN,
         traffic(info, BYTES_SENT, LAST_SENT),
         traffic(info, BYTES_RECEIVED, LAST_RECEIVED));
   }

@@ -26,8 +26,10 @@ final class ElementChanges {
   private static final int END = 17;
   private static final byte NFTABLES = 10;
   private static final byte INET = 1;
-  private static final int ADD = NFTABLES << 8 | 12;
-  private static final int DELETE = NFTABLES << 8 | 14;
+  private static final int NFT_MSG_NEWSETELEM = 12;
+  private static final int NFT_MSG_DELSETELEM = 14;
+  private static final int ADD = NFTABLES << 8 | NFT_MSG_NEWSETELEM;
+  private static final int DELETE = NFTABLES << 8 | NFT_MSG_DELSETELEM;
   private static final int CREATE = 0x400;
   private static final int TABLE = 1;
   private static final int SET = 2;

@@ -20,13 +20,17 @@ final class EngineTable {
   private static final String COMMENT = "skep-mesh";
 
   // From linux/netfilter.h, netfilter/nfnetlink.h and netfilter/nf_tables.h.
-  private static final int GET_RULES = 10 << 8 | 7;
+  private static final int NFNL_SUBSYS_NFTABLES = 10;
+  private static final int NFT_MSG_GETRULE = 7;
+  private static final int GET_RULES = NFNL_SUBSYS_NFTABLES << 8 | NFT_MSG_GETRULE;
   private static final int HEADER = 4;
   private static final int OF_TABLE = 1;
   private static final int OF_CHAIN = 2;
   private static final int HANDLE = 3;
   private static final int USER_DATA = 7;
-  private static final Map<String, Byte> FAMILIES = Map.of("ip", (byte) 2, "ip6", (byte) 10);
+  private static final byte NFPROTO_IPV4 = 2;
+  private static final byte NFPROTO_IPV6 = 10;
+  private static final Map<String, Byte> FAMILIES = Map.of("ip", NFPROTO_IPV4, "ip6", NFPROTO_IPV6);
 
   private record Rule(long handle, boolean ours) {}
 

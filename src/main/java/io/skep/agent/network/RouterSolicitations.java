@@ -34,11 +34,16 @@ final class RouterSolicitations {
 
   // From sys/socket.h, netinet/in.h and netinet/icmp6.h.
   private static final int FAMILY = 10;
-  private static final int RAW = 3 | 0x80000;
+  private static final int SOCK_RAW = 3;
+  private static final int SOCK_CLOEXEC = 0x80000;
+  private static final int RAW = SOCK_RAW | SOCK_CLOEXEC;
   private static final int ICMPV6 = 58;
   private static final int IPV6 = 41;
   private static final int MULTICAST_HOPS = 18;
+  private static final int ND_ROUTER_SOLICIT = 133;
   private static final int ADDRESS_SIZE = 28;
+  private static final int SIN6_ADDR_OFFSET = 8;
+  private static final int SIN6_SCOPE_ID_OFFSET = 24;
 
   private RouterSolicitations() {}
 
@@ -58,8 +63,10 @@ final class RouterSolicitations {
 
   private static boolean send(Link device) {
     ByteBuffer routers = ByteBuffer.allocate(ADDRESS_SIZE).order(ByteOrder.nativeOrder());
-    routers.putShort((short) FAMILY).put(8, InetAddress.ofLiteral("ff02::2").getAddress());
-    routers.putInt(24, device.index());
+    routers
+        .putShort((short) FAMILY)
+        .put(SIN6_ADDR_OFFSET, InetAddress.ofLiteral("ff02::2").getAddress());
+    routers.putInt(SIN6_SCOPE_ID_OFFSET, device.index());
     try (Arena arena = Arena.ofConfined()) {
       int socket = (int) SOCKET.invokeExact(FAMILY, RAW, ICMPV6);
       if (socket < 0) {
@@ -68,7 +75,8 @@ final class RouterSolicitations {
       // Routers require a hop limit of 255. The kernel adds the checksum.
       MemorySegment hops = arena.allocateFrom(INT, 255);
       MemorySegment message =
-          arena.allocateFrom(ValueLayout.JAVA_BYTE, new byte[] {(byte) 133, 0, 0, 0, 0, 0, 0, 0});
+          arena.allocateFrom(
+              ValueLayout.JAVA_BYTE, new byte[] {(byte) ND_ROUTER_SOLICIT, 0, 0, 0, 0, 0, 0, 0});
       MemorySegment to = arena.allocateFrom(ValueLayout.JAVA_BYTE, routers.array());
       boolean sent =
           (int) OPTION.invokeExact(socket, IPV6, MULTICAST_HOPS, hops, Integer.BYTES) == 0

@@ -21,8 +21,11 @@ final class RuleChanges {
   private static final Logger LOG = LoggerFactory.getLogger(RuleChanges.class);
 
   // From linux/netfilter/nfnetlink.h and nf_tables.h.
-  private static final int GET_COUNT = 10 << 8 | 16;
-  private static final int GET_TABLES = 10 << 8 | 1;
+  private static final int NFNL_SUBSYS_NFTABLES = 10;
+  private static final int NFT_MSG_GETTABLE = 1;
+  private static final int NFT_MSG_GETGEN = 16;
+  private static final int GET_COUNT = NFNL_SUBSYS_NFTABLES << 8 | NFT_MSG_GETGEN;
+  private static final int GET_TABLES = NFNL_SUBSYS_NFTABLES << 8 | NFT_MSG_GETTABLE;
   private static final int COUNT = 1;
   private static final int NAME = 1;
   private static final int HEADER = 4;

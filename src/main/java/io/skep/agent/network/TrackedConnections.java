@@ -19,10 +19,15 @@ final class TrackedConnections {
   private static final Logger LOG = LoggerFactory.getLogger(TrackedConnections.class);
 
   // From linux/netfilter/nfnetlink.h, nfnetlink_conntrack.h and nf_conntrack_common.h.
-  private static final int GET = 1 << 8 | 1;
-  private static final int DELETE = 1 << 8 | 2;
-  private static final int GET_COUNT = 1 << 8 | 5;
+  private static final int NFNL_SUBSYS_CTNETLINK = 1;
+  private static final int IPCTNL_MSG_CT_GET = 1;
+  private static final int IPCTNL_MSG_CT_DELETE = 2;
+  private static final int IPCTNL_MSG_CT_GET_STATS = 5;
+  private static final int GET = NFNL_SUBSYS_CTNETLINK << 8 | IPCTNL_MSG_CT_GET;
+  private static final int DELETE = NFNL_SUBSYS_CTNETLINK << 8 | IPCTNL_MSG_CT_DELETE;
+  private static final int GET_COUNT = NFNL_SUBSYS_CTNETLINK << 8 | IPCTNL_MSG_CT_GET_STATS;
   private static final int HEADER = 4;
+  private static final int NFGEN_FAMILY_OFFSET = 0;
   private static final int COUNT = 1;
   private static final int ORIGINAL = 1;
   private static final int REPLY = 2;
@@ -71,7 +76,7 @@ final class TrackedConnections {
             body -> {
               NetlinkAttributes entry = NetlinkAttributes.behind(HEADER, body);
               if (chosen.test(connection(entry))) {
-                deletions.add(deletion(body.get(0), entry));
+                deletions.add(deletion(body.get(NFGEN_FAMILY_OFFSET), entry));
               }
             });
       }
