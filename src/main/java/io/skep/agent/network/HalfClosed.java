@@ -42,8 +42,7 @@ final class HalfClosed {
 
   private static boolean hasPolicies() {
     try {
-      return new Shell()
-          .run("nft -c -f - <<'END'\ntable inet skep_needs {\n" + POLICY + "}\nEND\n")
+      return Shell.run("nft -c -f - <<'END'\ntable inet skep_needs {\n" + POLICY + "}\nEND\n")
           .errors()
           .isEmpty();
     } catch (InterruptedException e) {

@@ -155,7 +155,7 @@ final class HostNetworks implements Closeable {
     StandIn.relieve();
     before = null;
     write(WantedNetworks.NONE, Links.read(0), NetworkState.NONE, true);
-    new Shell().run(here.stream().map(OutsideNames::afterLeaving).collect(Collectors.joining()));
+    Shell.run(here.stream().map(OutsideNames::afterLeaving).collect(Collectors.joining()));
   }
 
   @Override

@@ -27,7 +27,6 @@ final class HostReading {
   /** Longer than the node needs to retry a reconciliation, or to add its rules for a new bridge. */
   private static final Duration SECOND_LOOK = Duration.ofMillis(1500);
 
-  private final Shell shell = new Shell();
   private final ReentrantLock turn = new ReentrantLock(true);
   private final NodeId self;
   private final LocalContainers containers;
@@ -104,7 +103,7 @@ final class HostReading {
     Peer own =
         now.node(self.value()).orElse(new Peer(self.value(), "", question.address(), 0, false, ""));
     HostDevices devices = HostDevices.read();
-    List<Firewall> firewalls = Firewall.parse(shell.run(Firewall.SCRIPT).text());
+    List<Firewall> firewalls = Firewall.parse(Shell.run(Firewall.SCRIPT).text());
     return new Subject(
         devices, firewalls, FirewallProbePlan.of(devices, now, own, question.unheard(), firewalls));
   }

@@ -155,7 +155,7 @@ final class HostRouting {
     repairs.remove(kernel, WHAT, surplus);
     wideAddresses.forEach(deletion -> repairs.attempt(WHAT, () -> kernel.remove(deletion)));
     if (surplus.stream().anyMatch(HostRouting::isEarlier)) {
-      var _ = new Shell().run("nft delete table " + EARLIER_REPLIES);
+      var _ = Shell.run("nft delete table " + EARLIER_REPLIES);
     }
   }
 }

@@ -33,7 +33,7 @@ final class KernelMonitor implements NetlinkEvents.Listener, AutoCloseable {
   /** Starts listening. The callback also runs for changes that this process makes. */
   static KernelMonitor start(Runnable changed) throws IOException, InterruptedException {
     // Changes by iptables-legacy cause no notifications.
-    boolean sufficient = new Shell().run("iptables --version").text().contains("nf_tables");
+    boolean sufficient = Shell.run("iptables --version").text().contains("nf_tables");
     KernelMonitor monitor = new KernelMonitor(NetlinkEvents.open(), changed, sufficient);
     Thread.ofPlatform().daemon().name("kernel-monitor").start(monitor::listen);
     return monitor;

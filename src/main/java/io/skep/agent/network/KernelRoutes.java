@@ -38,8 +38,6 @@ final class KernelRoutes {
   private static final Pattern LEAD =
       Pattern.compile("(tcp|udp|sctp) (?:\\.|dport) (\\d+)(?:-(\\d+))? (?:: )?goto (all_\\w+)");
 
-  private final Shell shell = new Shell();
-
   /** Reads how a container reaches other addresses and a virtual IP in an overlay network. */
   Routes read(ReadRoutes wanted, List<NetworkedContainer> containers)
       throws IOException, InterruptedException {
@@ -95,14 +93,14 @@ final class KernelRoutes {
                 MeshTranslation.PUBLISHED_RANGES);
     Optional<String> chain =
         MeshTranslation.PROTOCOLS.contains(wanted.protocol())
-            ? LEAD.matcher(shell.run(leads).text())
+            ? LEAD.matcher(Shell.run(leads).text())
                 .results()
                 .filter(lead -> leadsFrom(lead, wanted))
                 .map(lead -> lead.group(4))
                 .findFirst()
             : Optional.empty();
     if (chain.isPresent()) {
-      String rules = shell.run("nft list chain " + Mesh.TABLE + " " + chain.get()).text();
+      String rules = Shell.run("nft list chain " + Mesh.TABLE + " " + chain.get()).text();
       List<String> ipv4 = addresses(TARGET, rules);
       for (String target : ipv4.isEmpty() ? addresses(TARGET6, rules) : ipv4) {
         MeshAddresses.node(target).ifPresentOrElse(nodes::add, () -> here.add(target));
@@ -132,7 +130,7 @@ final class KernelRoutes {
     String element = "nft get element %s %s '{ %s }'".formatted(place.table(), map, key);
     String rules = "nft list " + what.formatted(place.table());
     Shell.Output output =
-        shell.run("{ %s; } >/dev/null && %s\n".formatted(place.in(element), place.in(rules)));
+        Shell.run("{ %s; } >/dev/null && %s\n".formatted(place.in(element), place.in(rules)));
     return output.text();
   }
 

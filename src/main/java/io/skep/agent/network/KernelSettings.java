@@ -20,7 +20,6 @@ import org.jspecify.annotations.Nullable;
  */
 final class KernelSettings {
 
-  private final Shell shell = new Shell();
   private final Shortcuts shortcuts = new Shortcuts();
 
   /** The generation of the host's nftables rules after this class last wrote them. */
@@ -226,7 +225,7 @@ final class KernelSettings {
       throws InterruptedException {
     return sections.isEmpty() && tables.isEmpty()
         ? KernelReading.NONE
-        : KernelReading.parse(shell.run(KernelReading.script(sections, tables)).text());
+        : KernelReading.parse(Shell.run(KernelReading.script(sections, tables)).text());
   }
 
   /**

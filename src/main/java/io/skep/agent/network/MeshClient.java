@@ -83,7 +83,7 @@ final class MeshClient implements AutoCloseable {
 
   /** Connects the client to this host, which has the given node number. */
   void connect(int self, List<Arrival> arrivals) throws IOException, InterruptedException {
-    String errors = new Shell().run(new TablePlace(0, TABLE).write(table(self, arrivals))).errors();
+    String errors = Shell.run(new TablePlace(0, TABLE).write(table(self, arrivals))).errors();
     if (!errors.isEmpty()) {
       throw new IOException(errors);
     }
@@ -130,7 +130,7 @@ final class MeshClient implements AutoCloseable {
     try (Netlink host = Netlink.open(0, Netlink.ROUTE)) {
       disconnect(host);
     }
-    var _ = new Shell().run("nft delete table " + TABLE);
+    var _ = Shell.run("nft delete table " + TABLE);
   }
 
   private static void disconnect(Netlink host) throws IOException {

@@ -76,7 +76,6 @@ final class ProbeHost implements AutoCloseable {
   /** The routing table for replies to clients behind other nodes. */
   private static final int REPLIES = 100;
 
-  private final Shell shell = new Shell();
   private final List<FirewallProbe> probes;
   private final ProbeNamespace host = new ProbeNamespace();
 
@@ -134,7 +133,7 @@ final class ProbeHost implements AutoCloseable {
     }
     String table =
         TABLE.replace("OVERLAY", overlay()).replace("TRANSLATIONS", String.join("\n", rules));
-    String errors = shell.run(in(host, "nft -f -", table)).errors();
+    String errors = Shell.run(in(host, "nft -f -", table)).errors();
     if (!errors.isEmpty()) {
       throw new IOException(errors);
     }
@@ -247,16 +246,16 @@ final class ProbeHost implements AutoCloseable {
     } catch (IOException e) {
       return String.valueOf(e.getMessage());
     }
-    return shell.run(in(host, firewall.loader(), firewall.rules())).errors();
+    return Shell.run(in(host, firewall.loader(), firewall.rules())).errors();
   }
 
   void unload(Firewall firewall) throws InterruptedException {
-    shell.run(in(host, firewall.loader(), firewall.withoutRules()));
+    Shell.run(in(host, firewall.loader(), firewall.withoutRules()));
   }
 
   /** Runs commands that change the loaded firewalls. */
   void change(Collection<String> commands) throws InterruptedException {
-    shell.run(in(host, "sh", String.join("\n", commands)));
+    Shell.run(in(host, "sh", String.join("\n", commands)));
   }
 
   /** Sends some of the probes concurrently, and returns those that pass. */

@@ -82,7 +82,7 @@ final class ProbeResponder implements AutoCloseable {
   }
 
   private static String nft(String commands) throws InterruptedException {
-    return new Shell().run("nft -f - <<'END'\n" + commands + "END\n").errors();
+    return Shell.run("nft -f - <<'END'\n" + commands + "END\n").errors();
   }
 
   private void serve() {

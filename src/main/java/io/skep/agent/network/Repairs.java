@@ -61,8 +61,7 @@ final class Repairs {
         differs(each.what());
       }
     }
-    new Shell()
-        .run(script.toString())
+    Shell.run(script.toString())
         .errors()
         .lines()
         .filter(line -> !line.startsWith(ENDED))

@@ -74,7 +74,7 @@ public final class Requirements {
           }
         });
     if (missing.isEmpty() && !hasPassed) {
-      String refused = new Shell().run(PROBE).errors();
+      String refused = Shell.run(PROBE).errors();
       hasPassed = refused.isEmpty();
       if (!refused.isEmpty()) {
         String first = refused.lines().findFirst().orElse(refused);

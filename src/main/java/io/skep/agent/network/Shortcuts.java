@@ -30,8 +30,6 @@ final class Shortcuts {
   /** A port may vanish between listing the bridges and writing their rules. */
   private static final int TRIES = 3;
 
-  private final Shell shell = new Shell();
-
   /** The chains last requested; null at first, as an earlier daemon may have left any. */
   private @Nullable String written;
 
@@ -81,9 +79,9 @@ final class Shortcuts {
 
   /** Creates the reference listing lazily, as most tables are replaced before any comparison. */
   private boolean isChanged() throws InterruptedException {
-    String present = shell.run(LIST).text();
+    String present = Shell.run(LIST).text();
     if (listed.isEmpty() && write(held).isEmpty()) {
-      listed = shell.run(LIST).text();
+      listed = Shell.run(LIST).text();
     }
     return !present.equals(listed);
   }
@@ -96,8 +94,7 @@ final class Shortcuts {
   private String write(String chains) throws InterruptedException {
     String table = chains.isEmpty() ? "" : TABLE + " {\n" + chains + "}\n";
     String errors =
-        shell
-            .run("exec nft -f - <<'END'\n%s\ndelete %1$s\n%sEND\n".formatted(TABLE, table))
+        Shell.run("exec nft -f - <<'END'\n%s\ndelete %1$s\n%sEND\n".formatted(TABLE, table))
             .errors();
     held = errors.isEmpty() ? chains : "";
     listed = "";

@@ -57,7 +57,7 @@ final class StandInRules {
       }
       String script = place.write(each.getValue().whole()) + "\n";
       if (place.pid() == 0) {
-        String errors = new Shell().run(script).errors();
+        String errors = Shell.run(script).errors();
         if (!errors.isEmpty()) {
           throw new IOException(errors);
         }
@@ -65,7 +65,7 @@ final class StandInRules {
         inside.append(script);
       }
     }
-    var _ = new Shell().run(inside.toString()); // Errors are ignored: containers may exit.
+    var _ = Shell.run(inside.toString()); // Errors are ignored: containers may exit.
     Connections earlier = Connections.NONE.next(before, left.containers());
     earlier.next(after, left.containers()).forgetSince(earlier, namespaces, stale);
     written = state;

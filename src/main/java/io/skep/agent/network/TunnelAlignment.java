@@ -38,12 +38,11 @@ final class TunnelAlignment {
       }
       return;
     }
-    Shell shell = new Shell();
     if (there == null) {
       repairs.differs(Tunnel.DEVICE + " is missing");
       if (!addToKernel(kernel)) {
         // The fallback wireguard-go is a process, which must outlive the daemon.
-        var _ = shell.run("setsid wireguard-go " + Tunnel.DEVICE + " >/dev/null 2>&1");
+        var _ = Shell.run("setsid wireguard-go " + Tunnel.DEVICE + " >/dev/null 2>&1");
       }
       there = Links.read(kernel).named(Tunnel.DEVICE).orElse(null);
     }
@@ -51,7 +50,7 @@ final class TunnelAlignment {
       repairs.failed("neither the kernel nor wireguard-go makes the device " + Tunnel.DEVICE);
       return;
     }
-    List<String> is = shell.run("wg show " + Tunnel.DEVICE + " dump").text().lines().toList();
+    List<String> is = Shell.run("wg show " + Tunnel.DEVICE + " dump").text().lines().toList();
     repairs.run(corrections(is, wanted, before, keys));
     DeviceAlignment.common(
         kernel, repairs, there, wanted.mtu(), Set.of(Address.of(wanted.address())));

@@ -46,7 +46,7 @@ record TunnelKeys(String secret, String open, String missing) {
       if (Links.read(kernel).named(Tunnel.DEVICE).isEmpty()) {
         return canMakeDevice(kernel) ? generate() : without(NO_DEVICE);
       }
-      List<String> keys = new Shell().run(FIND).text().lines().toList();
+      List<String> keys = Shell.run(FIND).text().lines().toList();
       return keys.size() == 2
           ? new TunnelKeys(keys.getFirst(), keys.getLast(), "")
           : without(NO_DEVICE);

@@ -35,7 +35,6 @@ final class TunnelProbes implements AutoCloseable {
   private static final Pattern HEARD =
       Pattern.compile("counter packets [1-9].* comment \"([^\"]+)\"");
 
-  private final Shell shell = new Shell();
   private final Peer self;
   private final Collection<Peer> others;
   private final int port;
@@ -63,7 +62,7 @@ final class TunnelProbes implements AutoCloseable {
         """
             .formatted(port, BEGINNING);
     String table = rules.build(TABLE, "", hook).whole();
-    String errors = shell.run("nft -f - <<'END'\n" + table + "END\n").errors();
+    String errors = Shell.run("nft -f - <<'END'\n" + table + "END\n").errors();
     if (!errors.isEmpty()) {
       throw new IllegalStateException(errors);
     }
@@ -98,12 +97,12 @@ final class TunnelProbes implements AutoCloseable {
 
   /** The IDs of the nodes whose probes have arrived. */
   List<String> heard() throws InterruptedException {
-    String rules = shell.run("nft list chain " + TABLE + " senders").text();
+    String rules = Shell.run("nft list chain " + TABLE + " senders").text();
     return HEARD.matcher(rules).results().map(found -> found.group(1)).toList();
   }
 
   static void removeTable() throws InterruptedException {
-    var _ = new Shell().run("nft delete table " + TABLE);
+    var _ = Shell.run("nft delete table " + TABLE);
   }
 
   @Override

@@ -2,27 +2,24 @@ package io.skep.cli.compose;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.skep.files.process.Subprocess;
 import java.io.File;
 import java.io.IOException;
 import java.io.InputStream;
-import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.FutureTask;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 import java.util.stream.Stream;
 
 /** The directory, variables and input of the command, and the programs on its {@code PATH}. */
 record Shell(Path directory, Map<String, String> variables, InputStream input) {
-  private static final int PATIENCE_SECONDS = 120;
-  private static final int LARGEST_OUTPUT = 64 << 20;
+  private static final Duration TIMEOUT = Duration.ofSeconds(120);
+  private static final int MAX_OUTPUT_BYTES = 64 << 20;
 
   static Shell current() {
     Path physical = Path.of("").toAbsolutePath();
@@ -102,50 +99,13 @@ record Shell(Path directory, Map<String, String> variables, InputStream input) {
         builder.environment().put(variable.getKey(), variable.getValue());
       }
     }
-    Process process = builder.start();
     try {
-      FutureTask<byte[]> out = drain(process.getInputStream());
-      FutureTask<byte[]> err = drain(process.getErrorStream());
-      Thread.ofPlatform().daemon().start(() -> feed(process, text));
-      int status = process.onExit().get(PATIENCE_SECONDS, TimeUnit.SECONDS).exitValue();
       return new ToolOutput(
-          status,
-          out.get(PATIENCE_SECONDS, TimeUnit.SECONDS),
-          new String(err.get(PATIENCE_SECONDS, TimeUnit.SECONDS), UTF_8));
-    } catch (TimeoutException e) {
-      throw new IOException(
-          command.getFirst() + " did not end within " + PATIENCE_SECONDS + " s", e);
-    } catch (ExecutionException e) {
-      throw new IOException("cannot read the output of " + command.getFirst(), e);
+          new Subprocess(command.getFirst(), TIMEOUT, MAX_OUTPUT_BYTES).run(builder, text));
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       throw new IOException("interrupted", e);
-    } finally {
-      if (process.isAlive()) {
-        process.descendants().forEach(ProcessHandle::destroyForcibly);
-        process.destroyForcibly();
-      }
     }
-  }
-
-  private static void feed(Process process, String text) {
-    try (OutputStream in = process.getOutputStream()) {
-      in.write(text.getBytes(UTF_8));
-    } catch (IOException _) {
-      // The program has ended early, and its own message says why.
-    }
-  }
-
-  private static FutureTask<byte[]> drain(InputStream stream) {
-    FutureTask<byte[]> task =
-        new FutureTask<>(
-            () -> {
-              try (stream) {
-                return stream.readNBytes(LARGEST_OUTPUT);
-              }
-            });
-    Thread.ofPlatform().daemon().start(task);
-    return task;
   }
 
   private static boolean isAscii(String text) {

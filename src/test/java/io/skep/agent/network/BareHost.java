@@ -51,7 +51,7 @@ final class BareHost implements AutoCloseable {
 
   /** Returns what a script prints; it must have no errors. */
   String run(String script) throws Exception {
-    Shell.Output output = call(() -> new Shell().run(script));
+    Shell.Output output = call(() -> Shell.run(script));
     assertThat(output.errors()).as(script).isEmpty();
     return output.text().strip();
   }

@@ -11,8 +11,7 @@ import org.junit.jupiter.api.Test;
 /** The script that reads the kernel's settings says what is there, and no more. */
 final class KernelReadingTest {
   private static KernelReading read(TablePlace... places) throws InterruptedException {
-    return KernelReading.parse(
-        new Shell().run(KernelReading.script(List.of(), List.of(places))).text());
+    return KernelReading.parse(Shell.run(KernelReading.script(List.of(), List.of(places))).text());
   }
 
   /**

@@ -32,7 +32,6 @@ final class KernelSettingsTest {
   private static final Peer SELF = new Peer("n1", "n1", "192.0.2.1", 1, false, "");
   private static final Peer OTHER = new Peer("n2", "n2", "192.0.2.2", 2, false, "");
 
-  private final Shell shell = new Shell();
   private Process node;
   private Process container;
   private @Nullable WantedNetworks before;
@@ -44,7 +43,7 @@ final class KernelSettingsTest {
     container = namespace();
     inNode(
         () ->
-            shell.run(
+            Shell.run(
                 "ip link set lo up; ip link add ov4096 type bridge; ip link set ov4096 up;"
                     + " iptables -N DOCKER-USER; ip6tables -N DOCKER-USER"));
   }
@@ -139,7 +138,7 @@ final class KernelSettingsTest {
   }
 
   private String nft(Process in) throws InterruptedException {
-    return shell.run("nsenter --net=/proc/" + in.pid() + "/ns/net nft list ruleset").text();
+    return Shell.run("nsenter --net=/proc/" + in.pid() + "/ns/net nft list ruleset").text();
   }
 
   @Test
@@ -172,7 +171,7 @@ final class KernelSettingsTest {
             "ip route flush table 530002",
             "iptables -F; ip6tables -F",
             "nsenter --net=/proc/" + container.pid() + "/ns/net nft flush table inet skep")) {
-      inNode(() -> shell.run(sabotage));
+      inNode(() -> Shell.run(sabotage));
       assertThat(align(wanted(true), true)).as(sabotage).isNotEmpty();
       assertThat(align(wanted(true), true)).as("after " + sabotage).isEmpty();
       assertThat(nft(node)).as(sabotage).contains("all_tcp_8080");
@@ -183,13 +182,13 @@ final class KernelSettingsTest {
   @Test
   void tablesOfOthersDoNotMatter() throws Exception {
     align(wanted(true), false);
-    Callable<String> withHandles = () -> shell.run("nft -a list table inet skep").text();
+    Callable<String> withHandles = () -> Shell.run("nft -a list table inet skep").text();
     String written = inNode(withHandles);
-    inNode(() -> shell.run("nft add table ip other"));
+    inNode(() -> Shell.run("nft add table ip other"));
     assertThat(align(wanted(true), false)).isEmpty();
     assertThat(inNode(withHandles)).contains("handle").isEqualTo(written);
     assertThat(align(wanted(true), true)).isEmpty();
-    inNode(() -> shell.run("nft delete table ip other"));
+    inNode(() -> Shell.run("nft delete table ip other"));
     assertThat(align(wanted(true), false)).isEmpty();
   }
 
@@ -199,6 +198,6 @@ final class KernelSettingsTest {
     align(WantedNetworks.NONE, false);
     assertThat(nft(node)).doesNotContain("skep");
     String left = "ip -o link | grep vx; ip rule | grep fwmark; ip addr show lo | grep 169.254";
-    assertThat(inNode(() -> shell.run(left)).text()).isEmpty();
+    assertThat(inNode(() -> Shell.run(left)).text()).isEmpty();
   }
 }

@@ -73,8 +73,7 @@ public final class ManyServicesBench {
 
   /** Measures with one container on the node, and with ten. */
   public static void main(String[] arguments) throws Exception {
-    Shell shell = new Shell();
-    shell.run("iptables -N DOCKER-USER; ip link add ov4096 type bridge; ip link set ov4096 up");
+    Shell.run("iptables -N DOCKER-USER; ip link add ov4096 type bridge; ip link set ov4096 up");
     System.out.println(
         "| containers | published ports | one change, ms | processor time, ms: Skep | tools | all"
             + " | idle, percent of a core |");
@@ -89,7 +88,7 @@ public final class ManyServicesBench {
         LockSupport.parkNanos(1_000_000_000);
         for (Process each : namespaces) {
           // The kernel is quicker to list the connections of a container that has none.
-          shell.run(
+          Shell.run(
               "nsenter -n -t %d conntrack -I -t 9999 -p udp -s 10.0.0.9 -d 10.0.0.1 --sport 9 --dport 53"
                   .formatted(each.pid()));
         }

@@ -15,12 +15,11 @@ final class RuleChangesTest {
   void eachChangeInAnotherNamespaceCountsAndNothingElseDoes() throws Exception {
     Process other = new ProcessBuilder("unshare", "--net", "sleep", "100").start();
     try {
-      Shell shell = new Shell();
       String inside = "nsenter --net=/proc/" + other.pid() + "/ns/net ";
-      await().until(() -> shell.run(inside + "ip -o link").text().lines().count() == 1);
+      await().until(() -> Shell.run(inside + "ip -o link").text().lines().count() == 1);
       long before = count(other);
       assertThat(count(other)).isEqualTo(before);
-      assertThat(shell.run(inside + "nft add table inet t").errors()).isEmpty();
+      assertThat(Shell.run(inside + "nft add table inet t").errors()).isEmpty();
       assertThat(count(other)).isEqualTo(before + 1);
     } finally {
       other.destroyForcibly();

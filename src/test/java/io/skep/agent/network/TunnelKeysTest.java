@@ -13,7 +13,7 @@ final class TunnelKeysTest {
     assumeTrue(Requirements.isInstalled("wg"), "needs wireguard-tools");
     for (int pair = 0; pair < 20; pair++) {
       TunnelKeys keys = TunnelKeys.generate();
-      assertThat(new Shell().run("echo " + keys.secret() + " | wg pubkey").text())
+      assertThat(Shell.run("echo " + keys.secret() + " | wg pubkey").text())
           .isEqualTo(keys.open() + "\n");
     }
   }

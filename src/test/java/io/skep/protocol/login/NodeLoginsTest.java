@@ -130,8 +130,8 @@ final class NodeLoginsTest {
   void aHelperThatHangsIsKilledAndLeftAloneForAWhile() throws Exception {
     NodeLogins logins = withHelper("echo $$ >>~/pids; exec sleep 600", 1);
 
-    assertThat(pull(logins, IMAGE, "", "own")).contains("gave no answer within 1 s");
-    assertThat(pull(logins, IMAGE, "", "own")).contains("gave no answer within 1 s");
+    assertThat(pull(logins, IMAGE, "", "own")).contains("did not end within 1 s");
+    assertThat(pull(logins, IMAGE, "", "own")).contains("did not end within 1 s");
 
     List<String> started = Files.readAllLines(folder.resolve("pids"));
     assertThat(started).hasSize(1);

@@ -8,7 +8,6 @@ import io.skep.agent.engine.ImageDirectory;
 import io.skep.agent.engine.ImageExchange;
 import io.skep.agent.engine.ImageExchange.Layer;
 import io.skep.agent.engine.TaskLabels;
-import io.skep.automation.Load;
 import io.skep.model.image.BuildTag;
 import io.skep.model.image.FoundImage;
 import io.skep.model.image.PinnedImage;
