@@ -29,6 +29,7 @@ import io.skep.model.spec.ServiceSpec;
 import io.skep.model.stack.ProjectOrigin;
 import io.skep.model.stack.StackReading;
 import io.skep.model.stack.StackService;
+import io.skep.orchestrator.deploy.draft.DeployedStacks;
 import io.skep.orchestrator.deploy.draft.Draft;
 import io.skep.orchestrator.deploy.draft.FormerObjects;
 import io.skep.orchestrator.deploy.draft.ImageFacts;

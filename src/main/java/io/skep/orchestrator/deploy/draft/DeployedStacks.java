@@ -1,4 +1,4 @@
-package io.skep.api.deploy;
+package io.skep.orchestrator.deploy.draft;
 
 import io.skep.compose.DeployedStack;
 import io.skep.compose.SwarmFacts;
@@ -23,16 +23,16 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** Finds what a swarm has of a stack. */
-final class DeployedStacks {
+/** Collects the facts about a swarm that decide how the Compose files of a stack are converted. */
+public final class DeployedStacks {
   private DeployedStacks() {}
 
   /**
-   * Finds it.
+   * Returns the stack's deployed services, and the facts about the swarm around them.
    *
-   * @param origin the id of the node on which Compose would run the files; may be empty
+   * @param origin the ID of the node on which Compose would run the files; may be empty
    */
-  static DeployedStack in(SwarmView view, String stack, String origin) {
+  public static DeployedStack in(SwarmView view, String stack, String origin) {
     Map<String, ServiceSpec> services = new HashMap<>();
     view.services().values().stream()
         .map(each -> each.value().spec())
@@ -54,12 +54,12 @@ final class DeployedStacks {
             view::allows,
             view::has,
             name -> Endpoints.idOf(name, view.shared()) != null,
-            hosts(view, origin),
-            hostsOf(view, services.keySet()),
-            portsBeside(view, services.keySet())));
+            rankedHosts(view, origin),
+            hostByService(view, services.keySet()),
+            portsOfOtherServices(view, services.keySet())));
   }
 
-  private static Set<Long> portsBeside(SwarmView view, Set<String> services) {
+  private static Set<Long> portsOfOtherServices(SwarmView view, Set<String> services) {
     return view.services().values().stream()
         .map(each -> each.value().spec())
         .filter(spec -> !services.contains(spec.name()))
@@ -68,8 +68,12 @@ final class DeployedStacks {
         .collect(Collectors.toSet());
   }
 
-  /** Every manager must choose the same, so it cannot be the one that has got the request. */
-  private static List<String> hosts(SwarmView view, String origin) {
+  /**
+   * Ranks the hosts for services that must stay on one node: available nodes first, then the
+   * origin, then the oldest. The order depends only on the view and the request, so all managers
+   * agree.
+   */
+  private static List<String> rankedHosts(SwarmView view, String origin) {
     Versioned<Node> first = origin.isEmpty() ? null : view.nodes().get(new NodeId(origin));
     return view.nodes().values().stream()
         .sorted(
@@ -81,7 +85,7 @@ final class DeployedStacks {
         .toList();
   }
 
-  private static Map<String, String> hostsOf(SwarmView view, Set<String> services) {
+  private static Map<String, String> hostByService(SwarmView view, Set<String> services) {
     Map<String, String> hosts = new HashMap<>();
     for (String name : services) {
       view.serviceNamed(name).stream()
