@@ -14,6 +14,7 @@ import io.skep.api.inventory.NodeInventories;
 import io.skep.api.resource.ErrorResponses;
 import io.skep.api.resource.Mutations;
 import io.skep.api.resource.ObjectLookup;
+import io.skep.audit.history.DisplayNames;
 import io.skep.entity.move.MoveCommand;
 import io.skep.entity.move.MoveSpec;
 import io.skep.model.EntityKind;
@@ -23,7 +24,10 @@ import io.skep.model.NodeId;
 import io.skep.model.inventory.Inventory;
 import io.skep.model.inventory.InventoryQuery;
 import io.skep.model.inventory.VolumeSurvey;
+import io.skep.orchestrator.move.DataGroup;
 import io.skep.orchestrator.move.MovePlan;
+import io.skep.orchestrator.move.MoveRefusedException;
+import io.skep.orchestrator.move.MoveSelection;
 import io.skep.protocol.AgentAnswer;
 import io.skep.protocol.AgentQuestion;
 import io.skep.state.SwarmView;
@@ -34,8 +38,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 
 /** The routes that plan and start a move; see {@link MovePlan}. The leader has the sessions. */
 public record MovePlanRoutes(Gate gate, Idempotency keyed) {
@@ -64,7 +68,10 @@ public record MovePlanRoutes(Gate gate, Idempotency keyed) {
     if (node.isEmpty() == asked.slot().isEmpty()) {
       throw new ApiException(400, "expected either the parameter node or the parameter slot");
     }
-    NodeId from = node.isEmpty() ? asked.node(view) : ObjectLookup.node(view, node).id();
+    NodeId from =
+        node.isEmpty()
+            ? orHttpError(asked.selection(view)::sourceNode)
+            : ObjectLookup.node(view, node).id();
     return planned(swarm, request, from, asked)
         .thenApply(plan -> ApiResponse.json(200, MoveJson.plan(plan.from(), plan.entries())));
   }
@@ -74,7 +81,10 @@ public record MovePlanRoutes(Gate gate, Idempotency keyed) {
     MoveRequest asked = MoveRequest.of(request.jsonOrEmpty());
     MoveId id = new MoveId(swarm.ids().next());
     return planned(swarm, request, ObjectLookup.node(swarm.view().current(), node).id(), asked)
-        .thenApply(plan -> new MoveCommand.StartMove(spec(plan, asked.drain())))
+        .thenApply(
+            plan ->
+                orHttpError(() -> MoveSelection.toSpec(plan.from(), plan.entries(), asked.drain())))
+        .thenApply(MoveCommand.StartMove::new)
         .thenCompose(start -> swarm.commands().move(id, start, ErrorResponses.meta(request)))
         .thenApply(
             result -> {
@@ -83,19 +93,13 @@ public record MovePlanRoutes(Gate gate, Idempotency keyed) {
             });
   }
 
-  private static MoveSpec spec(Planned plan, MoveSpec.@Nullable Drain drain) {
-    for (MovePlan.Entry entry : plan.entries()) {
-      if (entry.part() == null && (drain == null || !drain.leaveData())) {
-        throw new ApiException(
-            409, String.join(", ", entry.slots()) + " cannot move: " + entry.refusal());
-      }
+  private static <T> T orHttpError(Supplier<T> decision) {
+    try {
+      return decision.get();
+    } catch (MoveRefusedException refused) {
+      throw new ApiException(
+          refused.isInvalidSlot() ? 400 : 409, String.valueOf(refused.getMessage()));
     }
-    List<MoveSpec.Part> parts =
-        plan.entries().stream().flatMap(entry -> Stream.ofNullable(entry.part())).toList();
-    if (parts.isEmpty()) {
-      throw new ApiException(409, plan.from().hostname() + " has no data that can move");
-    }
-    return new MoveSpec(plan.from(), parts, drain);
   }
 
   private static CompletionStage<Planned> planned(
@@ -105,12 +109,14 @@ public record MovePlanRoutes(Gate gate, Idempotency keyed) {
       throw ErrorResponses.of(Feature.DATA_MOVES.refusal());
     }
     NodeId to = asked.to().isEmpty() ? null : ObjectLookup.node(view, asked.to()).id();
+    Supplier<List<DataGroup>> groups =
+        () -> asked.selection(view).groupsOn(from, new DisplayNames(view)::node);
     Questions questions = swarm.questions();
     return questions
         .answer(
             Questions.Kind.PLANS,
             request,
-            () -> new MovePlan(view, from, asked.groups(view, from), to, asked.leavePaths()))
+            () -> new MovePlan(view, from, orHttpError(groups), to, asked.leavePaths()))
         .thenCompose(
             plan ->
                 surveys(swarm, plan, from)
