@@ -5,9 +5,12 @@ import io.skep.access.Action;
 import io.skep.access.Kind;
 import io.skep.access.Sight;
 import io.skep.access.Verb;
+import io.skep.api.deploy.AuthorizedDraft;
 import io.skep.api.deploy.DraftJson;
+import io.skep.api.deploy.Drafter;
 import io.skep.api.deploy.Drafts;
 import io.skep.api.deploy.FoundDeployment;
+import io.skep.api.http.ApiException;
 import io.skep.audit.history.DeploymentSummary;
 import io.skep.entity.deployment.Deployment;
 import io.skep.entity.deployment.DeploymentEvent.DeploymentFailed;
@@ -39,13 +42,18 @@ final class DeploymentRequests {
 
   static RequestActions deploy(RequestContext it) throws IOException {
     JsonNode body = body(it);
-    // A rebuild is a change, which the rights and an approval must cover.
-    Optional<StackImages> images =
-        Drafts.surveyed(
-            it.swarm(), it.view(), it.request().toApiRequest(), it.asked(), it.rights());
-    images.map(Drafts::reach).ifPresent(reach -> it.request().setHeader(Drafts.REACH, reach));
-    Draft draft = Drafts.ofStack(it.swarm(), it.view(), it.asked(), body, images, meta(it));
-    RequestActions actions = of(it, draft);
+    // The images are surveyed first, because rights and approvals must also cover a rebuilt image.
+    Drafter drafter =
+        ApiException.await(
+            Drafts.ofStack(
+                    it.swarm(),
+                    it.view(),
+                    it.asked(),
+                    body,
+                    (_, service) -> StackImages.reach(it.view(), service, it.rights()))
+                .withImageSurvey(it.swarm(), it.request().toApiRequest()));
+    RequestActions actions = of(it, drafter);
+    Draft draft = drafter.draft(it.swarm(), it.view(), meta(it));
     // Only a client with the rights has nodes asked for containers, so these are not known yet.
     return Drafts.takenOver(body)
         .map(
@@ -73,11 +81,11 @@ final class DeploymentRequests {
 
   static RequestActions undo(RequestContext it) throws IOException {
     JsonNode body = body(it);
-    return of(it, Drafts.ofUndo(it.swarm(), it.view(), pin(it), body, meta(it)));
+    return of(it, Drafts.ofUndo(pin(it).id().value(), body));
   }
 
   static RequestActions operation(RequestContext it, Operation operation) throws IOException {
-    return of(it, Drafts.ofOperation(it.swarm(), it.view(), operation, it.asked(), body(it)));
+    return of(it, Drafts.ofOperation(operation, it.asked(), body(it)));
   }
 
   /** The rollback is part of what its author was allowed. To stop half way is not. */
@@ -127,7 +135,8 @@ final class DeploymentRequests {
     return found;
   }
 
-  private static RequestActions of(RequestContext it, Draft draft) {
+  private static RequestActions of(RequestContext it, Drafter drafter) {
+    Draft draft = drafter.draft(it.swarm(), it.view(), meta(it));
     ViewReferences references = new ViewReferences(draft.view(), it.rights());
     Map<Action, String> needs = DraftNeeds.of(draft, references);
     Function<Action, String> name =
@@ -140,11 +149,7 @@ final class DeploymentRequests {
               ? sake
               : used.name();
         };
-    it.request().setHeader(Drafts.JUDGED, draft.fingerprint());
-    List<Hidden> hidden = hidden(it, draft);
-    if (!hidden.isEmpty()) {
-      it.request().setHeader(Drafts.HIDDEN, hidden.toString());
-    }
+    AuthorizedDraft.attachTo(it.request(), drafter, draft, hidden(it, draft));
     // The files may be in another directory, and the credentials newer, when a pipeline runs again.
     String contents = contents(draft, it.swarm().secrets());
     return RequestActions.about(DeploymentSummary.purpose(draft.spec()))

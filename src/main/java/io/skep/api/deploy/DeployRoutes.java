@@ -1,8 +1,6 @@
 package io.skep.api.deploy;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.skep.access.Sight;
 import io.skep.api.gate.ActiveSwarm;
 import io.skep.api.gate.Gate;
 import io.skep.api.gate.Questions;
@@ -45,15 +43,6 @@ public final class DeployRoutes {
   private final Gate gate;
   private final Idempotency keyed;
 
-  private interface Drafter {
-    Draft draft(
-        ActiveSwarm swarm,
-        SwarmView view,
-        ApiRequest request,
-        JsonNode body,
-        Optional<StackImages> images);
-  }
-
   /**
    * A draft before the nodes have answered, and the fingerprint of the plan that its client saw.
    */
@@ -71,44 +60,32 @@ public final class DeployRoutes {
   /** Adds the routes to the table. */
   public Router.Builder addTo(Router.Builder routes) {
     return routes
-        .post("/skep/v1/stacks/{id}/deploy", handler(DeployRoutes::ofStack))
+        .post(
+            "/skep/v1/stacks/{id}/deploy", planning(request -> planned(request, this::parseStack)))
         .post("/skep/v1/stacks/{id}/stop", handler(Operation.STOP))
         .post("/skep/v1/stacks/{id}/start", handler(Operation.START))
         .post("/skep/v1/stacks/{id}/restart", handler(Operation.RESTART))
         .post(
             "/skep/v1/deployments/{id}/undo",
-            handler((swarm, view, request, body, _) -> ofUndo(swarm, view, request, body)));
+            planning(request -> planned(request, DeployRoutes::parseUndo)));
   }
 
-  private static Draft ofStack(
-      ActiveSwarm swarm,
-      SwarmView view,
-      ApiRequest request,
-      JsonNode body,
-      Optional<StackImages> images) {
+  private Drafter parseStack(ApiRequest request) {
+    ActiveSwarm swarm = gate.manager();
     return Drafts.ofStack(
-        swarm, view, request.variable("id"), body, images, ErrorResponses.meta(request));
-  }
-
-  private static Draft ofUndo(
-      ActiveSwarm swarm, SwarmView view, ApiRequest request, JsonNode body) {
-    return Drafts.ofUndo(
         swarm,
-        view,
-        FoundDeployment.named(swarm.history(), view, Sight.ALL, request.variable("id")),
-        body,
-        ErrorResponses.meta(request));
+        swarm.view().current(),
+        request.variable("id"),
+        request.jsonOrEmpty(),
+        (services, service) -> AuthorizedDraft.imageRights(request, services, service));
   }
 
-  private Handler handler(Drafter drafter) {
-    return planning(request -> planned(request, drafter));
+  private static Drafter parseUndo(ApiRequest request) {
+    return Drafts.ofUndo(request.variable("id"), request.jsonOrEmpty());
   }
 
   /** An operation keeps images, logins and storage, so it asks neither nodes nor registries. */
   private Handler handler(Operation operation) {
-    Drafter drafter =
-        (swarm, view, request, body, _) ->
-            Drafts.ofOperation(swarm, view, operation, request.variable("id"), body);
     return planning(
         request -> {
           ActiveSwarm swarm = gate.manager();
@@ -118,7 +95,12 @@ public final class DeployRoutes {
                   Questions.Kind.PLANS,
                   request,
                   () -> {
-                    Drafted drafted = drafted(swarm, request, drafter, Optional.empty());
+                    Drafter drafter =
+                        request.attachment() instanceof Drafter authorized
+                            ? authorized
+                            : Drafts.ofOperation(
+                                operation, request.variable("id"), request.jsonOrEmpty());
+                    Drafted drafted = drafted(swarm, request, drafter);
                     return forecast(swarm, request, drafted, drafted.checks().draft());
                   });
         });
@@ -158,16 +140,21 @@ public final class DeployRoutes {
   }
 
   /** No thread for plans waits while the nodes are asked. */
-  private CompletionStage<Planned> planned(ApiRequest request, Drafter drafter) {
+  private CompletionStage<Planned> planned(
+      ApiRequest request, Function<ApiRequest, Drafter> parser) {
     ActiveSwarm swarm = gate.manager();
     Questions threads = swarm.questions();
-    return threads
-        .answer(Questions.Kind.PLANS, request, () -> images(swarm, request))
-        .thenCompose(images -> Drafts.survey(swarm, request, images))
+    CompletionStage<Drafter> surveyed =
+        request.attachment() instanceof Drafter authorized
+            ? CompletableFuture.completedStage(authorized)
+            : threads
+                .answer(Questions.Kind.PLANS, request, () -> parser.apply(request))
+                .thenCompose(drafter -> drafter.withImageSurvey(swarm, request));
+    return surveyed
         .thenCompose(
-            images ->
+            drafter ->
                 threads.answer(
-                    Questions.Kind.PLANS, request, () -> drafted(swarm, request, drafter, images)))
+                    Questions.Kind.PLANS, request, () -> drafted(swarm, request, drafter)))
         .thenCompose(
             drafted ->
                 answers(request, drafted)
@@ -222,31 +209,20 @@ public final class DeployRoutes {
                         new DeploymentForecast.Outcome(Map.of(), Map.of(), refusals, false)));
   }
 
-  /** An undo returns to images that are decided already. */
-  private static Optional<StackImages> images(ActiveSwarm swarm, ApiRequest request) {
-    return request.path().endsWith("/undo")
-        ? Optional.empty()
-        : Drafts.images(
-            swarm,
-            swarm.view().current(),
-            request.variable("id"),
-            request.jsonOrEmpty(),
-            (all, service) -> Drafts.reach(request, all, service));
-  }
-
-  private static Drafted drafted(
-      ActiveSwarm swarm, ApiRequest request, Drafter drafter, Optional<StackImages> images) {
+  private static Drafted drafted(ActiveSwarm swarm, ApiRequest request, Drafter drafter) {
     SwarmView view = swarm.view().current();
-    JsonNode body = request.jsonOrEmpty();
-    Draft draft = drafter.draft(swarm, view, request, body, images);
+    Draft draft = drafter.draft(swarm, view, ErrorResponses.meta(request));
     DeploymentRules.againstStart(view, draft.spec().stack())
         .ifPresent(
             why -> {
               throw new ApiException(ErrorResponses.of(why).status(), why.message());
             });
-    requireSame(request.headers().value(Drafts.JUDGED).orElse(""), draft);
-    return new Drafted(
-        view, Drafts.checks(draft, request, body), images, new DeployBody(body).text("plan"));
+    requireSame(AuthorizedDraft.fingerprint(request), draft);
+    DeployBody body = new DeployBody(request.jsonOrEmpty());
+    NodeChecks checks =
+        new NodeChecks(
+            draft, body.origin(), body.flag("takeOver", false), AuthorizedDraft.hidden(request));
+    return new Drafted(view, checks, drafter.images(), body.text("plan"));
   }
 
   private static Planned forecast(

@@ -1,11 +1,9 @@
 package io.skep.api.deploy;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.skep.access.Rights;
+import io.skep.access.Sight;
 import io.skep.api.gate.ActiveSwarm;
-import io.skep.api.gate.Gate;
 import io.skep.api.http.ApiException;
-import io.skep.api.http.ApiRequest;
 import io.skep.api.resource.ErrorResponses;
 import io.skep.api.resource.ObjectLookup;
 import io.skep.api.service.ServiceChanges;
@@ -34,7 +32,6 @@ import io.skep.orchestrator.deploy.draft.Draft;
 import io.skep.orchestrator.deploy.draft.FormerObjects;
 import io.skep.orchestrator.deploy.draft.ImageFacts;
 import io.skep.orchestrator.deploy.draft.KeptImages;
-import io.skep.orchestrator.deploy.draft.NodeChecks;
 import io.skep.orchestrator.deploy.draft.OperationDraft;
 import io.skep.orchestrator.deploy.draft.StackDraft;
 import io.skep.orchestrator.deploy.draft.StackImages;
@@ -47,166 +44,95 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionStage;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Reads requests into drafts, for their handlers and for access control alike. May block. */
+/** Parses each kind of request for a deployment into a {@link Drafter}. */
 public final class Drafts {
-  /** The header in which access control puts the fingerprint of what it has allowed. */
-  public static final String JUDGED = "X-Judged-Plan";
-
-  /** The header in which access control lists what the client may not know of the nodes. */
-  public static final String HIDDEN = "X-Judged-Hidden";
-
-  /** The header in which access control puts the {@link StackImages.Reach} of each service. */
-  public static final String REACH = "X-Judged-Images";
-
-  private static final List<StackImages.Reach> REACHES = List.of(StackImages.Reach.values());
-
   private Drafts() {}
 
-  /**
-   * Reads what a request says of its images; empty if its model is refused anyway.
-   *
-   * @param reach is given the services, and says for each how far the client's rights go
-   */
-  static Optional<StackImages> images(
-      ActiveSwarm swarm,
-      SwarmView view,
-      String name,
-      JsonNode json,
-      BiFunction<List<StackService>, StackService, StackImages.Reach> reach) {
-    DeployBody body = DeployBody.of(json, DeployBody.OF_DEPLOY);
-    try {
-      ComposeStack stack = converted(swarm, view, name, body);
-      return Optional.of(
-          new StackImages(
-              view,
-              stack.spec(),
-              body.options(stack.reading().format()),
-              body.imageHints(),
-              service -> reach.apply(stack.spec().services(), service),
-              ImageFacts.NONE));
-    } catch (ComposeRefused refused) {
-      return Optional.empty();
-    }
-  }
-
-  private static ComposeStack converted(
-      ActiveSwarm swarm, SwarmView view, String name, DeployBody body) {
-    DeployedStack deployed = DeployedStacks.in(view, name, body.origin().node());
-    ComposeStack.requirePortsWithin(swarm.limits(), body.json(), deployed);
-    return ComposeStack.of(name, body.json(), deployed);
-  }
-
-  /** Returns the images of a request that these rights have, with the nodes' answers. Blocks. */
-  public static Optional<StackImages> surveyed(
-      ActiveSwarm swarm, SwarmView view, ApiRequest request, String name, Rights rights) {
-    return ApiException.await(
-        survey(
-            swarm,
-            request,
-            images(
-                swarm,
-                view,
-                name,
-                request.jsonOrEmpty(),
-                (_, service) -> StackImages.reach(view, service, rights))));
-  }
-
-  /** A dry run that accepts outdated data needs no leader, and so cannot ask the nodes. */
-  static CompletionStage<Optional<StackImages>> survey(
-      ActiveSwarm swarm, ApiRequest request, Optional<StackImages> images) {
-    return images.isEmpty() || (request.isDryRun() && Gate.takesStale(request.headers()))
-        ? CompletableFuture.completedStage(images)
-        : new ImageSurvey(swarm, request.principal())
-            .complete(images.get())
-            .thenApply(Optional::of);
-  }
-
-  /** Returns the value of {@link #REACH}: a digit for each service. */
-  public static String reach(StackImages images) {
-    return images.stack().services().stream()
-        .map(service -> String.valueOf(REACHES.indexOf(images.reach().apply(service))))
-        .collect(Collectors.joining());
-  }
-
-  /** Reads {@link #REACH}, which only a client with all rights lacks. */
-  static StackImages.Reach reach(ApiRequest request, List<StackService> all, StackService service) {
-    String digits = request.headers().value(REACH).orElse("");
-    return digits.matches("[012]{" + all.size() + "}")
-        ? REACHES.get(digits.charAt(all.indexOf(service)) - '0')
-        : digits.isEmpty() ? StackImages.Reach.PIN : StackImages.Reach.NOTHING;
-  }
-
-  /** Returns the project that a request takes over; empty if it takes none. */
+  /** Returns the Compose project that a request takes over; empty if it takes none. */
   public static Optional<ProjectOrigin> takenOver(JsonNode json) {
     DeployBody body = new DeployBody(json);
     return body.flag("takeOver", false) ? Optional.of(body.origin()) : Optional.empty();
   }
 
-  /** Returns what completes the draft of a request with the answers of the nodes. */
-  static NodeChecks checks(Draft draft, ApiRequest request, JsonNode json) {
-    String hidden = request.headers().value(HIDDEN).orElse("");
-    return new NodeChecks(
-        draft,
-        new DeployBody(json).origin(),
-        takenOver(json).isPresent(),
-        Stream.of(NodeChecks.Hidden.values())
-            .filter(each -> hidden.contains(each.name()))
-            .collect(Collectors.toSet()));
-  }
-
-  /** Drafts the deployment of a Compose model. */
-  public static Draft ofStack(
+  /**
+   * Converts the Compose model of a request. An invalid model yields a draft with its problems.
+   *
+   * @param imageRights given all services and one of them, what the client may do with its image
+   */
+  public static Drafter ofStack(
       ActiveSwarm swarm,
       SwarmView view,
       String name,
       JsonNode json,
-      Optional<StackImages> images,
-      Meta meta) {
+      BiFunction<List<StackService>, StackService, StackImages.Reach> imageRights) {
     DeployBody body = DeployBody.of(json, DeployBody.OF_DEPLOY);
-    DeploymentSpec spec = body.spec(view, name, null);
     try {
-      ComposeStack stack = converted(swarm, view, name, body);
-      StackOptions options =
-          images.map(StackImages::pinned).orElseGet(() -> body.options(stack.reading().format()));
-      Draft draft = StackDraft.of(view, spec, stack.spec(), options, tools(swarm, meta));
-      List<String> warnings = new ArrayList<>(stack.warnings());
-      for (ServiceStep step : draft.changes().services()) {
-        failure(view, draft.changes(), step, meta.time()).ifPresent(warnings::add);
-        Optional.ofNullable(step.to())
-            .ifPresent(
-                to ->
-                    ServiceWarnings.in(draft.view(), swarm, to.spec())
-                        .forEach(words -> warnings.add(step.name() + ": " + words)));
-      }
-      warnings.addAll(draft.warnings());
-      Set<String> harmless = new HashSet<>(stack.reading().harmless());
-      warnings.stream().filter(KeptImages::isNote).forEach(harmless::add);
-      return new Draft(
-          spec.readAs(stack.reading().format()),
-          draft.changes(),
-          draft.view(),
-          draft.compared(),
-          warnings,
-          draft.problems(),
-          new StackReading(stack.reading().format(), stack.reading().reason(), harmless));
+      DeployedStack deployed = DeployedStacks.in(view, name, body.origin().node());
+      ComposeStack.requirePortsWithin(swarm.limits(), json, deployed);
+      ComposeStack stack = ComposeStack.of(name, json, deployed);
+      return new Drafter(
+          new StackImages(
+              view,
+              stack.spec(),
+              body.options(stack.reading().format()),
+              body.imageHints(),
+              service -> imageRights.apply(stack.spec().services(), service),
+              ImageFacts.NONE),
+          (active, current, images, meta) ->
+              stackDraft(
+                  active,
+                  current,
+                  body.spec(current, name, null),
+                  stack,
+                  images.orElseThrow().pinned(),
+                  meta));
     } catch (ComposeRefused refused) {
-      return new Draft(
-          spec,
-          new StackChanges(List.of(), List.of(), List.of(), List.of()),
-          view,
-          List.of(),
-          List.of(),
-          refused.problems(),
-          refused.reading().orElse(null));
+      return new Drafter(
+          null,
+          (_, current, _, _) ->
+              new Draft(
+                  body.spec(current, name, null),
+                  new StackChanges(List.of(), List.of(), List.of(), List.of()),
+                  current,
+                  List.of(),
+                  List.of(),
+                  refused.problems(),
+                  refused.reading().orElse(null)));
     }
+  }
+
+  private static Draft stackDraft(
+      ActiveSwarm swarm,
+      SwarmView view,
+      DeploymentSpec spec,
+      ComposeStack stack,
+      StackOptions options,
+      Meta meta) {
+    Draft draft = StackDraft.of(view, spec, stack.spec(), options, tools(swarm, meta));
+    List<String> warnings = new ArrayList<>(stack.warnings());
+    for (ServiceStep step : draft.changes().services()) {
+      failure(view, draft.changes(), step, meta.time()).ifPresent(warnings::add);
+      Optional.ofNullable(step.to())
+          .ifPresent(
+              to ->
+                  ServiceWarnings.in(draft.view(), swarm, to.spec())
+                      .forEach(words -> warnings.add(step.name() + ": " + words)));
+    }
+    warnings.addAll(draft.warnings());
+    Set<String> harmless = new HashSet<>(stack.reading().harmless());
+    warnings.stream().filter(KeptImages::isNote).forEach(harmless::add);
+    return new Draft(
+        spec.readAs(stack.reading().format()),
+        draft.changes(),
+        draft.view(),
+        draft.compared(),
+        warnings,
+        draft.problems(),
+        new StackReading(stack.reading().format(), stack.reading().reason(), harmless));
   }
 
   private static StackDraft.Tools tools(ActiveSwarm swarm, Meta meta) {
@@ -244,9 +170,14 @@ public final class Drafts {
     }
   }
 
-  /** Drafts the deployment that takes another one back. */
-  public static Draft ofUndo(
-      ActiveSwarm swarm, SwarmView view, FoundDeployment found, JsonNode json, Meta meta) {
+  /** Parses a request to undo the deployment with this ID or ID prefix. */
+  public static Drafter ofUndo(String id, JsonNode json) {
+    return new Drafter(null, (swarm, view, _, meta) -> undoDraft(swarm, view, id, json, meta));
+  }
+
+  private static Draft undoDraft(
+      ActiveSwarm swarm, SwarmView view, String id, JsonNode json, Meta meta) {
+    FoundDeployment found = FoundDeployment.named(swarm.history(), view, Sight.ALL, id);
     DeploymentSpec spec =
         DeployBody.of(json, DeployBody.OF_UNDO)
             .spec(view, found.value().spec().stack(), found.id());
@@ -264,8 +195,13 @@ public final class Drafts {
     return UndoDraft.of(view, spec, found.changes(swarm.history(), view), tools(swarm, meta));
   }
 
-  /** Drafts the deployment that stops, starts or restarts a stack, or some of its services. */
-  public static Draft ofOperation(
+  /** Parses a request to stop, start or restart a stack, or some of its services. */
+  public static Drafter ofOperation(Operation operation, String stack, JsonNode json) {
+    return new Drafter(
+        null, (swarm, view, _, _) -> operationDraft(swarm, view, operation, stack, json));
+  }
+
+  private static Draft operationDraft(
       ActiveSwarm swarm, SwarmView view, Operation operation, String stack, JsonNode json) {
     DeployBody body = DeployBody.of(json, DeployBody.OF_OPERATION);
     if (!view.allows(Feature.STOPPED_SERVICES)) {

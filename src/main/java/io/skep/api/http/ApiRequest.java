@@ -31,6 +31,7 @@ import org.jspecify.annotations.Nullable;
  * @param body the whole body, limited in size; empty if there is none
  * @param clientLeft tells whether nobody waits for the response any more; long work asks it
  * @param shown what a list or the swarm's description may show; all, unless the client is limited
+ * @param attachment null if the access filter has attached nothing, or ran on another manager
  */
 public record ApiRequest(
     String id,
@@ -46,7 +47,11 @@ public record ApiRequest(
     Headers headers,
     ByteString body,
     BooleanSupplier clientLeft,
-    Rights shown) {
+    Rights shown,
+    @Nullable Attachment attachment) {
+  /** Work that the access filter has done, and that a handler in the same daemon can reuse. */
+  public interface Attachment {}
+
   /** A request whose sender waits for the response. */
   public ApiRequest(
       String id,
@@ -75,7 +80,8 @@ public record ApiRequest(
         headers,
         body,
         () -> false,
-        Rights.ALL);
+        Rights.ALL,
+        null);
   }
 
   public ApiRequest {
@@ -117,7 +123,8 @@ public record ApiRequest(
         headers,
         newBody,
         clientLeft,
-        newShown);
+        newShown,
+        attachment);
   }
 
   /** Ends long work with an {@link ApiException} if the client has left. */

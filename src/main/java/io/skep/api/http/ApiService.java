@@ -61,7 +61,8 @@ final class ApiService {
                                 head.headers(),
                                 body,
                                 left,
-                                request.shown())
+                                request.shown(),
+                                request.attachment())
                             .toCompletableFuture()
                             .join()));
   }

@@ -44,6 +44,7 @@ public final class IncomingRequest {
   private final List<BooleanSupplier> conditions = new ArrayList<>();
   private final Queue<Outcome> listeners = new ConcurrentLinkedQueue<>();
   private final Queue<Outcome> patient = new ConcurrentLinkedQueue<>();
+  private ApiRequest.@Nullable Attachment attachment;
   private boolean recorded;
   private @Nullable String sentPath;
 
@@ -202,6 +203,10 @@ public final class IncomingRequest {
     shown = rights;
   }
 
+  public void attach(ApiRequest.Attachment forHandler) {
+    attachment = forHandler;
+  }
+
   /** Cuts a long response off within seconds when this is no longer true. */
   public void continueWhile(BooleanSupplier condition) {
     conditions.add(condition);
@@ -264,6 +269,10 @@ public final class IncomingRequest {
 
   Rights shown() {
     return shown;
+  }
+
+  ApiRequest.@Nullable Attachment attachment() {
+    return attachment;
   }
 
   List<BooleanSupplier> conditions() {

@@ -27,6 +27,7 @@ import org.apache.pekko.http.javadsl.model.HttpRequest;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
 import org.apache.pekko.http.scaladsl.model.EntityStreamSizeException;
 import org.apache.pekko.util.ByteString;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -134,7 +135,8 @@ final class RequestHandling {
                     headers(request),
                     body,
                     clientLeft,
-                    Rights.ALL))
+                    Rights.ALL,
+                    null))
         .exceptionally(failure -> failed(request.method().name(), target, failure))
         .thenApply(Rendering::of);
   }
@@ -152,7 +154,8 @@ final class RequestHandling {
       Headers headers,
       ByteString body,
       BooleanSupplier clientLeft,
-      Rights shown) {
+      Rights shown,
+      ApiRequest.@Nullable Attachment attachment) {
     Optional<ApiResponse> refusal = refusal(target);
     if (refusal.isPresent()) {
       return CompletableFuture.completedFuture(refusal.get());
@@ -170,7 +173,17 @@ final class RequestHandling {
       return match
           .get()
           .handler()
-          .handle(decode(method, target, principal, match.get(), headers, body, clientLeft, shown))
+          .handle(
+              decode(
+                  method,
+                  target,
+                  principal,
+                  match.get(),
+                  headers,
+                  body,
+                  clientLeft,
+                  shown,
+                  attachment))
           .exceptionally(failure -> failed(method, target, failure));
     } catch (RuntimeException thrown) {
       return CompletableFuture.completedFuture(failed(method, target, thrown));
@@ -185,7 +198,8 @@ final class RequestHandling {
       Headers headers,
       ByteString body,
       BooleanSupplier clientLeft,
-      Rights shown) {
+      Rights shown,
+      ApiRequest.@Nullable Attachment attachment) {
     return new ApiRequest(
         run + "-" + requests.incrementAndGet(),
         principal,
@@ -200,7 +214,8 @@ final class RequestHandling {
         ofManagers ? headers : headers.without(ForwardedApi::isOfManagers),
         body,
         clientLeft,
-        shown);
+        shown,
+        attachment);
   }
 
   private CompletionStage<ByteString> body(HttpRequest request) {

@@ -9,7 +9,7 @@ import io.skep.access.Rights;
 import io.skep.api.access.RequestActions.Effect;
 import io.skep.api.access.RouteRule.Scope;
 import io.skep.api.access.TeamSwarm.Answer;
-import io.skep.api.deploy.Drafts;
+import io.skep.api.deploy.AuthorizedDraft;
 import io.skep.api.exec.TaskContainer;
 import io.skep.api.gate.ActiveSwarm;
 import io.skep.api.http.ApiException;
@@ -300,7 +300,8 @@ final class RequestActionsTest {
         String words = read.words(request);
         lines.add("words " + words);
         assertThat(words).endsWith(String.join(", ", read.changes()).strip());
-        String plan = request.head().headers().value(Drafts.JUDGED).orElse("<plan>");
+        String plan =
+            request.head().headers().value(AuthorizedDraft.FINGERPRINT_HEADER).orElse("<plan>");
         lines.add("id    " + digest(identity.replace(plan, "<plan>")) + marks(read));
       }
       String body = request.body().utf8String();

@@ -43,7 +43,8 @@ final class QuestionsTest {
           Headers.NONE,
           ByteString.emptyByteString(),
           left::get,
-          Rights.ALL);
+          Rights.ALL,
+          null);
 
   @Test
   void oneTooManyIsRefusedAndOneWhoseClientHasLeftIsSkipped() {
