@@ -24,6 +24,7 @@ import io.skep.state.ReadableViews;
 import io.skep.state.SwarmView;
 import io.skep.state.Versioned;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -32,6 +33,7 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.StringJoiner;
 import java.util.TreeMap;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -87,7 +89,11 @@ record Overview(
       Service service,
       ServiceHealth health,
       @Nullable DeploymentId failed,
-      Row row) {}
+      Row row) {
+    HealthVerdict displayVerdict() {
+      return failed == null ? health.verdict() : health.verdict().afterFailedDeployment();
+    }
+  }
 
   /** Returns the overview of the same view or a later one. */
   Overview next(SwarmView now, Instant time) {
@@ -159,6 +165,7 @@ record Overview(
         .ifPresent(progress -> row.set("canaries", OverviewRows.canaries(progress)));
     if (failed != null) {
       row.put("failedDeployment", failed.value());
+      row.set("displayHealth", Verdicts.json(health.verdict().afterFailedDeployment()));
     }
     String json = row.toString();
     return new Judged(
@@ -235,24 +242,30 @@ record Overview(
 
   /** A stack is judged by the services that the client may read. */
   private ObjectNode stacks(Rights rights) {
-    Map<String, SortedMap<String, HealthVerdict>> stacks = new TreeMap<>();
+    Map<String, List<Judged>> stacks = new TreeMap<>();
     for (Judged each : judged.values()) {
       each.service()
           .spec()
           .label(StackSpec.NAMESPACE)
           .filter(_ -> rights.allow(each.row().read()))
-          .ifPresent(
-              stack ->
-                  stacks
-                      .computeIfAbsent(stack, _ -> new TreeMap<>())
-                      .put(each.service().name(), each.health().verdict()));
+          .ifPresent(stack -> stacks.computeIfAbsent(stack, _ -> new ArrayList<>()).add(each));
     }
     ObjectNode json = Json.object();
     stacks.forEach(
-        (name, services) ->
-            json.putObject(name)
-                .put("services", services.size())
-                .set("health", Verdicts.json(HealthVerdict.ofStack(services))));
+        (name, services) -> {
+          ObjectNode row = json.putObject(name).put("services", services.size());
+          row.set("health", stackVerdict(services, each -> each.health().verdict()));
+          if (services.stream().anyMatch(each -> each.failed() != null)) {
+            row.set("displayHealth", stackVerdict(services, Judged::displayVerdict));
+          }
+        });
     return json;
+  }
+
+  private static ObjectNode stackVerdict(
+      List<Judged> services, Function<Judged, HealthVerdict> verdict) {
+    SortedMap<String, HealthVerdict> byName = new TreeMap<>();
+    services.forEach(each -> byName.put(each.service().name(), verdict.apply(each)));
+    return Verdicts.json(HealthVerdict.ofStack(byName));
   }
 }

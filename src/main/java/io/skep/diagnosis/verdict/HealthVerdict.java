@@ -53,6 +53,16 @@ public record HealthVerdict(State state, String code, String reason, @Nullable T
     return code.equals(STOPPED);
   }
 
+  /**
+   * Returns the verdict to display for a service that made the last deployment of its stack fail. A
+   * job does not run again after the rollback, and "idle" would hide that it was the cause.
+   */
+  public HealthVerdict afterFailedDeployment() {
+    return state == State.IDLE
+        ? new HealthVerdict(State.DEGRADED, code, "it failed in the last deployment", task)
+        : this;
+  }
+
   /** Returns the verdict of a stack: that of its worst service. There must be one, by name. */
   public static HealthVerdict ofStack(SortedMap<String, HealthVerdict> services) {
     Map.Entry<String, HealthVerdict> worst =

@@ -187,6 +187,9 @@ components:
         failedDeployment:
           type: string
           description: the latest deployment of its stack, if that has failed at this service
+        displayHealth:
+          $ref: "#/components/schemas/Verdict"
+          description: only with failedDeployment; like health, but degraded instead of idle
         canaries: { $ref: "#/components/schemas/Canaries" }
         message: { type: [string, "null"] }
         health: { $ref: "#/components/schemas/Verdict" }
@@ -255,6 +258,9 @@ components:
       properties:
         services: { type: integer }
         health: { $ref: "#/components/schemas/Verdict" }
+        displayHealth:
+          $ref: "#/components/schemas/Verdict"
+          description: only if one of its services has it; the verdict that follows from those
     UsedResources:
       type: object
       required: [networks, secrets, configs, volumes]

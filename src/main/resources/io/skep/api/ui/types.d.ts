@@ -57,6 +57,7 @@ export interface Service {
   update?: string;
   canaries?: Canaries;
   failedDeployment?: string;
+  displayHealth?: Verdict;
   health: Verdict;
   /** Added by the page, the newest first. */
   tasks: Task[];
@@ -94,7 +95,7 @@ export interface Host {
 }
 
 export type Row = Task | Service | Node;
-export type Stacks = Record<string, { services: number; health: Verdict }>;
+export type Stacks = Record<string, { services: number; health: Verdict; displayHealth?: Verdict }>;
 
 export interface Swarm {
   index: number;

@@ -21,22 +21,13 @@ export const { compare } = new Intl.Collator("en", { numeric: true });
 export const worstFirst = (a, b) => a.health.rank - b.health.rank || compare(a.name, b.name);
 
 /**
- * A job does not run again after a rollback, and "idle" would hide that it was the cause.
- * @type {(service: Service) => Verdict}
- */
-const healthOf = ({ health, failedDeployment }) =>
-  failedDeployment && health.state === "idle"
-    ? { ...health, state: "degraded", rank: 1, reason: "it failed in the last deployment" }
-    : health;
-
-/**
- * The daemon's verdict of a stack, unless the page has judged one of its services to be worse.
+ * The daemon's verdict of a stack. Services outside of stacks get that of the worst one.
  * @param {string} name
  * @param {Service[]} services the worst first
  */
 export function stackHealth(name, [worst]) {
-  const whole = swarm().stacks[name]?.health;
-  if (whole && whole.rank <= worst.health.rank) return whole;
+  const stack = swarm().stacks[name];
+  if (stack) return stack.displayHealth ?? stack.health;
   return { ...worst.health, reason: `${worst.name}: ${worst.health.reason}` };
 }
 
@@ -56,7 +47,11 @@ function arrange(index, rows, stacks) {
   const leaving = Map.groupBy(unwanted, (task) => task.node);
   const services = rows
     .filter((row) => row.kind === "service")
-    .map((row) => ({ ...row, health: healthOf(row), tasks: ofService.get(row.id) ?? [] }))
+    .map((row) => ({
+      ...row,
+      health: row.displayHealth ?? row.health,
+      tasks: ofService.get(row.id) ?? [],
+    }))
     .sort(worstFirst);
   const nodes = rows
     .filter((row) => row.kind === "node")
