@@ -5,9 +5,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 
-/** The slots of a whole swarm whose data may be on another host than the plan would choose. */
+/** Migration warnings and refusals for slots whose data may not be on the planned host. */
 record DataDoubts(List<String> warnings, List<String> refusals) {
-  /** Looks at the services that are going to be created. */
+  /** Checks the services that the steps create. */
   static DataDoubts of(Inventory source, ImportScope.WholeSwarm scope, List<ImportStep> steps) {
     DataDoubts doubts = new DataDoubts(new ArrayList<>(), new ArrayList<>());
     ServiceImport services = new ImportPlan(source, source, Set.of(), scope).services();

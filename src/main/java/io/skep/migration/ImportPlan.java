@@ -22,13 +22,13 @@ import java.util.function.BiFunction;
 import java.util.stream.Stream;
 
 /**
- * Plans the copy of another swarm. Objects whose names exist are kept as they are.
+ * Plans the import of a Docker Swarm into Skep. Objects whose names exist there stay unchanged.
  *
- * @param supplied the secrets whose content the user has supplied
+ * @param supplied the names of the secrets whose content the user has supplied
  */
 public record ImportPlan(
     Inventory source, Inventory target, Set<String> supplied, ImportScope scope) {
-  /** The availability with which the hosts of a whole swarm join, until they have their labels. */
+  /** The availability of a node from its join in a migration until it gets its old labels. */
   public static final String JOINING = "pause";
 
   /** Returns the volumes and paths to look for on the nodes of the target. */
@@ -36,7 +36,7 @@ public record ImportPlan(
     return services().questions().distinct().toList();
   }
 
-  /** Returns the steps, each after those that it needs. */
+  /** Returns the steps in dependency order. */
   public List<ImportStep> steps(FoundData found) {
     return Stream.of(
             source.nodes().stream().map(this::node),
@@ -65,7 +65,7 @@ public record ImportPlan(
         secret -> target.secrets().containsKey(secret) || hasContent(secret));
   }
 
-  /** A whole swarm brings its ingress network along, so that all subnets can stay. */
+  /** Migrating a whole swarm also copies the ingress network, so that no subnet must change. */
   private Stream<ImportStep> networks() {
     SortedMap<String, NetworkSpec> wanted = new TreeMap<>(source.networks());
     SortedMap<String, NetworkSpec> present = new TreeMap<>(target.networks());

@@ -9,62 +9,48 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What an import does about one object.
+ * The planned action for one object when a Docker Swarm is imported into Skep (the target).
  *
- * @param note for users; may be empty
- * @param work null unless the action is to create or to label
+ * @param note an explanation for users; may be empty
+ * @param work the change to make; null if there is none
  */
 public record ImportStep(
     Action action, EntityKind kind, String name, String note, @Nullable Work work) {
-  /** What happens to the object. */
   public enum Action {
     CREATE,
     LABEL,
-    /** The target has it already. */
+    /** The target already has the object. */
     KEEP,
     SKIP,
-    /** A later import can copy it. */
+    /** Cannot be copied yet; a later import can. */
     WAIT,
-    /** The user has to supply its content. */
+    /** The user has to supply the secret's content. */
     MISSING
   }
 
-  /** A change of the target. */
   public sealed interface Work {}
 
-  /**
-   * Gives a node those of the labels whose keys it lacks.
-   *
-   * @param availability null to leave it as it is
-   */
+  /** Adds the labels whose keys a node does not have, and sets the availability unless null. */
   public record LabelNode(String id, Map<String, String> labels, @Nullable String availability)
       implements Work {}
 
-  /** Sets a label of a service. */
   public record LabelService(String id, String key, String value) implements Work {}
 
-  /**
-   * Replaces the ingress network.
-   *
-   * @param present the name of the one to remove; null if there is none
-   * @param spec null to create none
-   */
+  /** Removes the ingress network with this name, and creates a new one. Either may be null. */
   public record ReplaceIngress(@Nullable String present, @Nullable NetworkSpec spec)
       implements Work {}
 
-  /** Creates a network of the swarm. */
   public record CreateNetwork(NetworkSpec spec) implements Work {}
 
-  /** Creates a secret, with its driver or the content that the user has supplied under its name. */
+  /** Creates a secret, with its driver or with the content that the user has supplied. */
   public record CreateSecret(PayloadSpec spec) implements Work {}
 
-  /** Creates a config. */
   public record CreateConfig(Inventory.Config config) implements Work {}
 
-  /** Creates a cluster volume, for which its driver finds the storage of that name. */
+  /** Creates a cluster volume; its driver finds the existing storage by name. */
   public record CreateVolume(VolumeSpec spec) implements Work {}
 
-  /** Creates a service, once the ids of its secrets and configs are replaced by the target's. */
+  /** Creates a service. Its secret and config IDs must first be replaced by the target's. */
   public record CreateService(ServiceSpec spec) implements Work {}
 
   static ImportStep idle(Action action, EntityKind kind, String name, String note) {

@@ -18,10 +18,10 @@ import java.util.SortedMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The objects of a swarm, Docker's or Skep's, each by its name.
+ * A snapshot of the objects of a Docker Swarm or a Skep swarm, by name, for planning an import.
  *
- * @param networks with the subnets that they have, also those that the swarm has chosen
- * @param networkNames by id, also of the predefined networks that services use
+ * @param networks with their actual subnets, including automatically assigned ones
+ * @param networkNames by network ID, including the predefined networks that services use
  */
 public record Inventory(
     SortedMap<String, Service> services,
@@ -34,27 +34,27 @@ public record Inventory(
   /**
    * A cluster volume.
    *
-   * @param spec with the names of its secrets
-   * @param storage the driver's id for it; empty until the driver has created it
-   * @param attachedTo the nodes on which the swarm takes it to be
+   * @param spec with secret names in place of IDs
+   * @param storage the driver's volume ID; empty until the driver has created the volume
+   * @param attachedTo the nodes to which the swarm believes it is attached
    */
   public record Volume(VolumeSpec spec, String storage, List<String> attachedTo) {}
 
-  /** Whether the running tasks of a service have its spec. */
+  /** Whether the running tasks of a service match its current spec. */
   public enum Rollout {
     SETTLED,
     UPDATING,
-    /** Its update has stopped, and the old tasks have the previous spec. */
+    /** An update is paused, and the outdated tasks have the previous spec. */
     PAUSED,
-    /** Some tasks have a spec to which no rollback leads. */
+    /** Some tasks have neither the current nor the previous spec, so a rollback cannot help. */
     STUCK
   }
 
   /**
    * A service.
    *
-   * @param ports with the numbers that the swarm has chosen
-   * @param tasks the newest first; none in the swarm that is copied to
+   * @param ports including automatically assigned port numbers
+   * @param tasks newest first; empty in the target of an import
    * @param rollout null in a file of release 0.4
    */
   public record Service(
@@ -63,12 +63,11 @@ public record Inventory(
       List<PortConfig> ports,
       List<Task> tasks,
       @Nullable Rollout rollout) {
-    /** A service whose tasks have its spec. */
     public Service(String id, ServiceSpec spec, List<PortConfig> ports, List<Task> tasks) {
       this(id, spec, ports, tasks, Rollout.SETTLED);
     }
 
-    /** Whether it is a copy with a slot whose host was not known. */
+    /** Whether the service was imported with a slot whose data host is still unknown. */
     public boolean lacksHost() {
       return DataHosts.of(spec).containsValue(SlotHosts.UNKNOWN);
     }
@@ -77,18 +76,17 @@ public record Inventory(
       return new Service(id, other, ports, tasks, rollout);
     }
 
-    /** Returns how many tasks run. */
     public long running() {
       return tasks.stream().filter(Task::runs).count();
     }
 
-    /** Whether its restart policy can leave a slot without a task. */
+    /** Whether its restart policy can leave a slot permanently without a task. */
     boolean mayEnd() {
       RestartPolicy policy = RestartPolicy.of(spec.taskTemplate());
       return !policy.alwaysRestarts() || policy.attemptLimit() > 0;
     }
 
-    /** Returns how many of its slots, or of its nodes if it is global, the swarm keeps going. */
+    /** Counts its slots (nodes, if it is global) whose task runs or will be restarted. */
     long liveSlots() {
       return tasks.stream()
           .filter(Task::isLive)
@@ -97,14 +95,12 @@ public record Inventory(
           .count();
     }
 
-    /**
-     * Whether it has had tasks, and the swarm starts no more, as after a command that runs once.
-     */
+    /** Whether it has had tasks and the swarm starts no more, as after a one-shot command. */
     boolean hasEnded() {
       return !tasks.isEmpty() && mayEnd() && liveSlots() == 0;
     }
 
-    /** Whether some of its replicas have ended for good, and others go on. */
+    /** Whether some of its replicas have ended permanently while others are live. */
     boolean hasEndedInPart() {
       return mayEnd() && liveSlots() > 0 && liveSlots() < spec.replicas().orElse(0L);
     }
@@ -113,11 +109,11 @@ public record Inventory(
   /**
    * A task.
    *
-   * @param node its id; empty if the task has none
+   * @param node the node ID; empty if the task is unassigned
    * @param state as the API names it
    * @param wanted whether it should run, and has not ended
    * @param started whether it may have written to its volumes
-   * @param retired whether the swarm is done with it; a task that it is about to replace is not
+   * @param retired whether its desired state is shutdown; a task awaiting a restart is not retired
    */
   public record Task(
       long slot,
@@ -140,14 +136,15 @@ public record Inventory(
     }
   }
 
-  /** A config, and its content in Base64. */
+  /** A config, with its content in Base64. */
   public record Config(PayloadSpec spec, String data) {}
 
   /**
    * A node.
    *
    * @param manager the address of its control port; empty on a worker
-   * @param facts all that constraints can refer to; null in a file of release 0.4
+   * @param system the operating system
+   * @param facts the attributes that constraints can refer to; null in a file of release 0.4
    */
   public record Node(
       String id,
@@ -158,7 +155,7 @@ public record Inventory(
       String manager,
       String system,
       @Nullable ConstrainedNode facts) {
-    /** Whether it meets a constraint, or the constraint refers to something that was not saved. */
+    /** Whether it satisfies a constraint, or the constraint needs an unsaved attribute. */
     boolean mayMeet(Constraint constraint) {
       if (facts != null) {
         return constraint.matches(facts);
@@ -173,28 +170,24 @@ public record Inventory(
       return new Node(id, hostname, down, labels, other, manager, system, facts);
     }
 
-    /** Whether it is a manager. */
     public boolean manages() {
       return !manager.isEmpty();
     }
   }
 
-  /** Returns the node with this id. */
   public Optional<Node> node(String id) {
     return nodes.stream().filter(node -> node.id().equals(id)).findFirst();
   }
 
-  /** Returns the nodes that are not down. */
   public List<Node> nodesUp() {
     return nodes.stream().filter(node -> !node.down()).toList();
   }
 
-  /** Whether a node with this host name is not down. */
   public boolean hasHost(String hostname) {
     return nodesUp().stream().anyMatch(node -> node.hostname().equals(hostname));
   }
 
-  /** Counts the tasks of a service that run, are meant to go on, and are not on these hosts. */
+  /** Counts a service's running tasks outside the excluded hosts; 0 if it runs periodically. */
   public long steadyTasks(Service service, Set<String> except) {
     return RestartPolicy.of(service.spec().taskTemplate()).isPeriodic()
         ? 0
@@ -205,12 +198,10 @@ public record Inventory(
             .count();
   }
 
-  /** Returns the same objects with other services. */
   public Inventory withServices(SortedMap<String, Service> others) {
     return new Inventory(others, networks, secrets, configs, nodes, networkNames, volumes);
   }
 
-  /** Returns the same objects with other nodes. */
   public Inventory withNodes(List<Node> others) {
     return new Inventory(services, networks, secrets, configs, others, networkNames, volumes);
   }

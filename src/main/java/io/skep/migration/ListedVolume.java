@@ -5,7 +5,7 @@ import java.util.List;
 /**
  * The current copy of a local volume, as {@code GET /skep/v1/data} lists it.
  *
- * @param problem why its users are not healthy, such as a start after it was lost; or empty
+ * @param problem what is wrong, such as a task that started after the data was lost; or empty
  */
 public record ListedVolume(
     String name,
@@ -21,9 +21,9 @@ public record ListedVolume(
   public record User(String service, long slot) {}
 
   /**
-   * An earlier copy.
+   * An earlier copy of the volume.
    *
-   * @param left whether the slot has started without it, and nobody has accepted that
+   * @param left whether the slot restarted without this data, and no operator has accepted the loss
    */
   public record OldCopy(Node node, boolean left) {}
 

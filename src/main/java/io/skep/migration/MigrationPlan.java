@@ -24,20 +24,15 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * What the move of a whole swarm will do, found before anything stops.
+ * The plan for migrating a whole Docker Swarm to Skep, computed before any task stops.
  *
- * @param steps as they are once all hosts have joined, without those for nodes
- * @param refusals what would be lost or would not start, each with its remedy
+ * @param steps the import steps as if all hosts had joined, without the steps for nodes
+ * @param refusals the problems that block the migration, each with its remedy
  */
 public record MigrationPlan(List<ImportStep> steps, List<String> warnings, List<String> refusals) {
-  /** The daemon's heap is not known here, so none is taken to be too small. */
+  /** Limits for a 1 TiB heap: the daemon's heap is unknown here, so assume it is large enough. */
   private static final Limits DEFAULT_LIMITS = Limits.of(ConfigFactory.empty(), 1L << 40);
 
-  /**
-   * Makes the plan.
-   *
-   * @param supplied the secrets whose values are known
-   */
   public static MigrationPlan of(
       Inventory source, Set<String> supplied, ImportScope.WholeSwarm scope) {
     Inventory joined =
@@ -49,7 +44,7 @@ public record MigrationPlan(List<ImportStep> steps, List<String> warnings, List<
             source.nodesUp(),
             Map.of(),
             new TreeMap<>());
-    // The services are planned as if all values were there, so that one run shows all refusals.
+    // Plan as if all secret values were supplied, so that one run shows all refusals.
     List<ImportStep> steps =
         new ImportPlan(source, joined, source.secrets().keySet(), scope)
             .steps(FoundData.NOTHING).stream()

@@ -6,9 +6,8 @@ import java.util.List;
 import java.util.function.BooleanSupplier;
 
 /**
- * The order of the steps of {@code skep migrate} on one host. A command may be interrupted
- * anywhere, so a stage is recorded before the first step that needs it, and each step can be
- * repeated.
+ * The order of the steps of {@code skep migrate} on one host. So that an interrupted command can
+ * resume, each step is repeatable, and {@code RECORD_} steps store the host's {@link Stage}.
  */
 public final class MigrationSteps {
   private MigrationSteps() {}
@@ -24,7 +23,7 @@ public final class MigrationSteps {
     LEAVE_DOCKER,
     CREATE_SWARM,
     CREATE_OBJECTS,
-    /** Takes the place of {@link #CREATE_OBJECTS}, so that what was removed since stays removed. */
+    /** Replaces {@link #CREATE_OBJECTS} on a rerun, so that objects removed since stay removed. */
     LABEL_NODES,
     RECORD_MOVED,
     SETTLE_IN
@@ -40,12 +39,12 @@ public final class MigrationSteps {
     SETTLE_IN
   }
 
-  /** The steps of {@code skep migrate back}. */
+  /** The steps of {@code skep migrate back}, which returns the host to Docker Swarm. */
   public enum Back {
     ACTIVATE_DOCKER,
     /** Fails if a file is missing that a later step needs. */
     CHECK_FILES,
-    /** Notes on which host each slot has its data now, which only Skep can tell. */
+    /** Saves the host on which each slot now has its data, which only Skep knows. */
     SAVE_DATA_HOSTS,
     AWAIT_TURN,
     RECORD_RETURNING,
@@ -53,11 +52,11 @@ public final class MigrationSteps {
     RESUME_DOCKER,
     RESTART_TASKS,
     ATTACH_CONTAINERS,
-    /** Deletes the record. */
+    /** Deletes the stored stage and the other migration files. */
     TIDY_UP
   }
 
-  /** Returns what the manager that moves first has left to do; nothing if it must go back first. */
+  /** Returns the remaining start steps; none if the host is returning to Docker Swarm. */
   public static List<Start> start(Stage stage) {
     return switch (stage) {
       case PLANNED -> from(Start.AWAIT_HOSTS);
@@ -76,7 +75,7 @@ public final class MigrationSteps {
         .toList();
   }
 
-  /** Returns what another host has left to do; nothing if it must go back first. */
+  /** Returns the remaining join steps; none if the host is returning to Docker Swarm. */
   public static List<Join> join(Stage stage) {
 
     return switch (stage) {
@@ -86,15 +85,16 @@ public final class MigrationSteps {
     };
   }
 
-  /** Whether the way back from this stage stops tasks or leaves Skep, and has not begun yet. */
+  /** Whether going back from this stage stops tasks or leaves Skep, and has not begun yet. */
   public static boolean needsConsentToReturn(Stage stage) {
     return stage == Stage.STOPPING || stage == Stage.LEAVING || stage == Stage.MOVED;
   }
 
   /**
-   * Returns what a host has left to do on its way back.
+   * Returns a host's remaining steps for the return to Docker Swarm.
    *
-   * @param isInSkep whether its daemon is in a swarm; asked only from a stage in which it may be
+   * @param movesFirst whether this is the manager that ran {@code skep migrate start}
+   * @param isInSkep whether its daemon is in a swarm; called only in stages where it can be
    */
   public static List<Back> back(Stage stage, boolean movesFirst, BooleanSupplier isInSkep) {
     return switch (stage) {

@@ -17,8 +17,8 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Plans the copies of networks, one after the other. A copy keeps its subnets, except those that
- * overlap one of the target or of an earlier copy. As for the swarm, only overlays count.
+ * Plans the import of networks from a Docker Swarm, one at a time. An overlay keeps its subnets,
+ * except those that overlap an overlay of the target swarm or an earlier copy.
  */
 final class NetworkCopies {
   private final List<String> taken = new ArrayList<>();
@@ -32,7 +32,7 @@ final class NetworkCopies {
 
   ImportStep step(String name, NetworkSpec network) {
     if (network.configFrom() != null) {
-      // What it shows is the configuration of one node.
+      // Drop the options and subnets, which the API shows from one node's local configuration.
       return ImportStep.create(
           NETWORK, name, new CreateNetwork(copy(network, null, List.of(), false)));
     }
@@ -46,9 +46,7 @@ final class NetworkCopies {
     return new ImportStep(Action.CREATE, NETWORK, name, note(kept, lost), new CreateNetwork(copy));
   }
 
-  /**
-   * Returns the step that makes the target's ingress network like the source's, if one is needed.
-   */
+  /** Returns the step, if any, that makes the target's ingress network match the source's. */
   static Optional<ImportStep> ingress(Inventory source, Inventory target) {
     Optional<NetworkSpec> wanted = ingress(source);
     Optional<NetworkSpec> present = ingress(target);
@@ -85,7 +83,7 @@ final class NetworkCopies {
     return options;
   }
 
-  /** Such a step must come last, or the swarm could choose the subnet of a later copy. */
+  /** Whether the swarm will pick the subnet. Must run last, or it could take a later copy's. */
   static boolean takesAnySubnet(ImportStep step) {
     return step.work() instanceof CreateNetwork(NetworkSpec spec)
         && spec.spans()
@@ -100,7 +98,7 @@ final class NetworkCopies {
     return free;
   }
 
-  /** The swarm replaces only a missing IPv4 subnet. */
+  /** Explains dropped subnets. The swarm assigns a new one only if no IPv4 subnet is left. */
   private static String note(List<IpamPool> kept, List<IpamPool> lost) {
     if (lost.isEmpty()) {
       return "";

@@ -13,27 +13,23 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * The host on which each slot has to start in Docker Swarm, according to Skep's volume records.
+ * The host on which each slot (replica) must start when a migration is undone and the services
+ * return to Docker Swarm, according to Skep's volume records.
  *
- * @param services the saved services, whose label {@link DataHosts#LABEL} names these hosts
- * @param doubts by slot name, why it is not known which host has the right data
- * @param refusals why the way back should not begin, each with a remedy
+ * @param services the saved services, with these hosts in the label {@link DataHosts#LABEL}
+ * @param doubts by slot name, why it is uncertain which host has the right data
+ * @param refusals why the return should not begin, each with a remedy
  */
 public record ReturnHosts(
     SortedMap<String, Inventory.Service> services,
     SortedMap<String, String> doubts,
     List<String> refusals) {
 
-  /**
-   * The state of Skep's swarm.
-   *
-   * @param moving the names of the slots whose volumes are being moved
-   */
+  /** The state of Skep's swarm, with the names of the slots whose volumes are being moved. */
   public record Skep(Inventory inventory, List<ListedVolume> volumes, Set<String> moving) {}
 
   private record Doubt(String reason, String remedy) {}
 
-  /** Finds the hosts for the swarm that was saved before the migration. */
   public static ReturnHosts of(Inventory saved, ImportScope.WholeSwarm scope, Skep skep) {
     ReturnHosts found =
         new ReturnHosts(new TreeMap<>(saved.services()), new TreeMap<>(), new ArrayList<>());
@@ -55,7 +51,8 @@ public record ReturnHosts(
           }
           Optional<String> obstacle = slot.obstacle(host, hosts.values());
           if (DataPolicy.of(spec) instanceof DataPolicy.Freely) {
-            host = obstacle.isPresent() ? former : host; // A cache is no reason to refuse.
+            // Disposable data, such as a cache, never blocks the return.
+            host = obstacle.isPresent() ? former : host;
           } else if (hosts.size() < spec.replicas().orElseThrow()) {
             Optional<Doubt> doubt = slot.doubt();
             doubt.ifPresent(it -> doubts.put(slot.name(), it.reason()));
@@ -79,7 +76,8 @@ public record ReturnHosts(
     }
 
     /**
-     * Bind mounts have no records, so only the operator's label says that their data have moved.
+     * Returns the host with the slot's data: that of its volumes, or else its previous host. Bind
+     * mounts have no records, so they count as moved only if the slot runs where the label says.
      */
     String host() {
       Optional<String> labelled = inSkep().map(it -> DataHosts.of(it.spec()).get(number));
@@ -91,8 +89,8 @@ public record ReturnHosts(
     }
 
     /**
-     * Returns the records of the volumes that the saved spec mounts. If the slot has none in Skep,
-     * as after its service was renamed, returns those that have left its former host.
+     * Returns the records of the volumes that the saved spec mounts. If the slot uses none of them
+     * in Skep, as after a service rename, returns those with an old copy on its previous host.
      */
     private List<ListedVolume> volumes() {
       List<ListedVolume> mounted =
@@ -151,7 +149,10 @@ public record ReturnHosts(
       return Optional.of(new Doubt(reason, remedy));
     }
 
-    /** A slot that has moved to a paused node would leave its data again at its next restart. */
+    /**
+     * Returns why the slot cannot return to the host, if so. A paused node counts if it is not the
+     * slot's previous host, because the slot would leave its data at its next restart.
+     */
     Optional<String> obstacle(String host, Collection<String> taken) {
       return ReturnPlan.obstacle(saved.service().spec(), saved.source(), host, taken)
           .or(

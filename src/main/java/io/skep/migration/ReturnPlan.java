@@ -20,13 +20,13 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * Plans how Docker Swarm gets each slot back to its data, although it ignores volumes. The services
- * with data are scaled to 0, and then up by one slot at a time, while only that slot's node is
- * active.
+ * Plans how to restart each slot (replica) on the host with its data when a migration is undone.
+ * Docker Swarm's scheduler ignores volumes, so services with data are scaled to 0, and then up slot
+ * by slot while only that slot's node is active.
  *
- * @param replicas what each of these services has in the end
- * @param incomplete why a service gets fewer replicas than it had
- * @param postponed those of them that a later run can start, when their hosts are back or allowed
+ * @param replicas the final replica count of each of these services
+ * @param incomplete by service, why it gets fewer replicas than it had
+ * @param postponed the incomplete services that a later run can start once their hosts are usable
  */
 public record ReturnPlan(
     SortedMap<String, Long> replicas,
@@ -34,19 +34,15 @@ public record ReturnPlan(
     SortedMap<String, String> incomplete,
     Set<String> postponed) {
 
-  /**
-   * While only this node is active, services are scaled to these replicas.
-   *
-   * @param node its id
-   */
+  /** One step: services are scaled to these replicas while only the node with this ID is active. */
   public record Round(String node, SortedMap<String, Long> replicas) {}
 
   /**
-   * Makes the plan.
+   * Creates the plan.
    *
    * @param saved the swarm as it was before it stopped
-   * @param docker the services that Docker Swarm has now, and the nodes that are back
-   * @param doubts see {@link ReturnHosts#doubts}; these slots are not started
+   * @param docker Docker Swarm's current services, and the nodes that have rejoined
+   * @param doubts by slot name, why the host of its data is uncertain; these slots are not started
    */
   public static ReturnPlan of(
       Inventory saved, ImportScope.WholeSwarm scope, Inventory docker, Map<String, String> doubts) {
@@ -70,9 +66,9 @@ public record ReturnPlan(
   }
 
   /**
-   * Returns the other services that Docker Swarm would not start as they were, as their restart
-   * policy counts the stop of the move, or forgets their attempts. Each has its live slots. A
-   * global service that has ended is left alone, as any update would start it.
+   * Returns the live slot count of each other service whose tasks must be re-created, because its
+   * restart policy would treat the migration's stop as final, or has lost its count of attempts.
+   * Omits a global service that has ended, because any update would start it.
    */
   public SortedMap<String, Long> renewed(Inventory saved, Inventory docker) {
     SortedMap<String, Long> slots = new TreeMap<>();
@@ -134,16 +130,14 @@ public record ReturnPlan(
         .map(text -> "which its constraint %s excludes in Docker Swarm".formatted(text));
   }
 
-  /** Returns the node of a host; of several, one that is not down. */
+  /** Returns the node with this host name, preferring one that is not down. */
   static Optional<Inventory.Node> node(Inventory swarm, String host) {
     return swarm.nodes().stream()
         .filter(node -> node.hostname().equals(host))
         .min(Comparator.comparing(Inventory.Node::down));
   }
 
-  /**
-   * Returns the node of each slot, up to the first that Docker Swarm cannot put beside its data.
-   */
+  /** Returns the node ID of each slot, up to the first slot that cannot start on its data. */
   private Deque<String> nodes(
       String name,
       SlotHosts slots,
@@ -188,7 +182,7 @@ public record ReturnPlan(
     return nodes;
   }
 
-  /** Leaves a service at 0 replicas, because Docker Swarm has not placed one of its slots. */
+  /** Leaves a service at 0 replicas, for when Docker Swarm fails to place one of its slots. */
   public void postpone(String service) {
     replicas.put(service, 0L);
     incomplete.put(service, "Docker Swarm has no room for it on the host with its data");

@@ -9,12 +9,12 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/** Compares the running tasks of Docker Swarm with the specs of their services. */
+/** Detects unfinished updates in Docker Swarm, by comparing running tasks with service specs. */
 public final class Rollouts {
   private final Map<String, JsonNode> services = new HashMap<>();
   private final Map<String, Rollout> found = new HashMap<>();
 
-  /** Begins with the answer of {@code GET /services}. */
+  /** Takes the response of {@code GET /services}. */
   public Rollouts(JsonNode all) {
     for (JsonNode service : all) {
       services.put(service.path("ID").asText(), service);
@@ -24,7 +24,7 @@ public final class Rollouts {
     }
   }
 
-  /** Takes a task that runs, as the API shows it. */
+  /** Records a running task, as the API shows it. */
   public void add(JsonNode task) {
     String id = task.path("ServiceID").asText();
     JsonNode service = services.get(id);
@@ -37,7 +37,10 @@ public final class Rollouts {
     }
   }
 
-  /** A task does not show its ports, so one from before a paused update may lack the new ones. */
+  /**
+   * Whether a task differs from its service's spec. Tasks do not show their ports, so a task older
+   * than a paused update that changed the ports counts as outdated.
+   */
   private static boolean isOutdated(JsonNode task, JsonNode service) {
     JsonNode status = service.path("UpdateStatus");
     return !hasSpec(task, service.path("Spec"))
@@ -48,7 +51,7 @@ public final class Rollouts {
             && service.has("PreviousSpec"));
   }
 
-  /** Swarm replaces no task for a placement that its node still meets. */
+  /** Ignores the placement, because Swarm keeps a task whose node satisfies the new one. */
   private static boolean hasSpec(JsonNode task, JsonNode spec) {
     return spec.path("TaskTemplate") instanceof ObjectNode template
         && task.path("Spec") instanceof ObjectNode own
@@ -63,7 +66,7 @@ public final class Rollouts {
     return OffsetDateTime.parse(text.asText()).toInstant();
   }
 
-  /** Returns the service with what its tasks have shown. */
+  /** Returns the service with its rollout state filled in. */
   public Inventory.Service addTo(Inventory.Service service) {
     return new Inventory.Service(
         service.id(),

@@ -12,12 +12,12 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * Finds the services that would not run after a migration as they do now. All tasks are started
- * anew from their specs, while Docker Swarm leaves a task alone whatever has changed around it.
+ * Checks whether a service would run after a migration as it does now. The migration restarts all
+ * tasks from the spec, whereas Docker Swarm leaves a running task alone when its conditions change.
  */
 record RunningTasks(Inventory source, String name, Inventory.Service service) {
 
-  /** Returns why the spec of a service is not what its tasks run, with the remedy. */
+  /** Returns why the service's tasks do not match its spec, with the remedy. */
   Optional<String> againstSpec() {
     return Optional.ofNullable(
         switch (Objects.requireNonNullElse(service.rollout(), Inventory.Rollout.SETTLED)) {
@@ -32,7 +32,7 @@ record RunningTasks(Inventory source, String name, Inventory.Service service) {
         });
   }
 
-  /** Returns why a service would run another program, or more or fewer tasks, with the remedy. */
+  /** Returns why the service would run another program or number of tasks, with the remedy. */
   Optional<String> refusal(SlotHosts slots) {
     if (service.spec().runsToCompletion()) {
       return Optional.of("is a job that still runs; wait until it ends, or remove it")
@@ -41,7 +41,7 @@ record RunningTasks(Inventory source, String name, Inventory.Service service) {
     return againstSpec().or(() -> endedSlots(slots)).or(() -> stranded(slots));
   }
 
-  /** Fewer replicas are no answer where a slot's number or node matters. */
+  /** Refuses ended tasks that would run again, where scaling down cannot leave them out. */
   private Optional<String> endedSlots(SlotHosts slots) {
     boolean hasEndedOnANode =
         service.spec().isGlobal()
@@ -62,7 +62,7 @@ record RunningTasks(Inventory source, String name, Inventory.Service service) {
         : Optional.empty();
   }
 
-  /** Docker Swarm counts attempts in memory, so it would start such a task after the way back. */
+  /** Docker Swarm counts attempts in memory, so it would rerun such a task if it returned. */
   private boolean hasUsedItsAttempts(Inventory.Node node) {
     RestartPolicy policy = RestartPolicy.of(service.spec().taskTemplate());
     return policy.attemptLimit() > 0
@@ -76,7 +76,7 @@ record RunningTasks(Inventory source, String name, Inventory.Service service) {
     return service.tasks().stream().filter(task -> task.node().equals(node.id()));
   }
 
-  /** Judges tasks that run where none could start now, as on a paused node. */
+  /** Refuses tasks that run where no new task could start, such as on a paused node. */
   private Optional<String> stranded(SlotHosts slots) {
     List<Inventory.Node> hosts =
         service.tasks().stream()

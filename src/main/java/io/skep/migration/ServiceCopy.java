@@ -16,7 +16,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/** Makes the spec of a service fit for another swarm. */
+/** Rewrites the spec of a Docker Swarm service for import into another swarm, where IDs differ. */
 final class ServiceCopy {
   private static final Pattern NODE_ID =
       Pattern.compile("(?i)\\s*node\\.id\\s*([=!]=)\\s*(\\w+)\\s*");
@@ -28,7 +28,7 @@ final class ServiceCopy {
 
   private ServiceCopy() {}
 
-  /** Names networks and nodes instead of their ids, and keeps the ports that were chosen. */
+  /** Returns the spec with names in place of network and node IDs, and the assigned ports. */
   static ServiceSpec of(Inventory.Service service, Inventory source) {
     ServiceSpec spec =
         StrictFields.shown(service.spec())
@@ -51,7 +51,7 @@ final class ServiceCopy {
             : new EndpointSpec(endpoint == null ? null : endpoint.mode(), service.ports()));
   }
 
-  /** Returns a volume or path of a copy whose name has an id that differs in another swarm. */
+  /** Returns a mount source whose template uses an ID that will differ in the new swarm. */
   static Optional<String> renamedData(ServiceSpec copy) {
     String changing =
         "(?s).*\\.(Service\\.ID|Node\\.ID" + (copy.isGlobal() ? "|Task\\.Slot" : "") + ")\\b.*";
@@ -61,7 +61,7 @@ final class ServiceCopy {
         .findFirst();
   }
 
-  /** Services and nodes get new ids, so a mount that is named after one gets the old as text. */
+  /** Expands ID templates in mount sources with the old IDs, so that the names stay the same. */
   private static ContainerSpec withOldIds(
       ContainerSpec container, Inventory.Service service, Inventory source) {
     UnaryOperator<String> fixed =
@@ -80,7 +80,7 @@ final class ServiceCopy {
                 .toList());
   }
 
-  /** Old clients have put the networks beside the template. */
+  /** Falls back to the service-level networks, where old clients put them. */
   private static @Nullable List<NetworkAttachment> networks(
       ServiceSpec spec, TaskSpec task, Inventory source) {
     List<NetworkAttachment> networks =

@@ -22,7 +22,10 @@ import java.util.SortedMap;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
-/** Plans the copies of services: each starts beside its data, and after its databases. */
+/**
+ * Plans the import of Docker Swarm's services into Skep, so that each starts on the hosts with its
+ * data, and after the databases that it uses.
+ */
 final class ServiceImport {
   private final Inventory source;
   private final Inventory target;
@@ -38,7 +41,7 @@ final class ServiceImport {
     this.order = new StartDependencies(source, this::isGoingToRun);
   }
 
-  /** One that does not run in a swarm that moves whole is broken, and would hold its clients. */
+  /** Whether others may wait for it. Not if it is missing tasks in a whole-swarm migration. */
   private boolean isGoingToRun(Inventory.Service service) {
     long replicas = service.spec().replicas().orElse(1L);
     return replicas > 0
@@ -48,21 +51,21 @@ final class ServiceImport {
             || source.steadyTasks(service, Set.of()) >= replicas);
   }
 
-  /** Host by host, a task that was stopped as its host left Docker Swarm has not ended. */
+  /** In a host-by-host import, a task stopped by its host's departure does not count as ended. */
   private boolean hasEnded(Inventory.Service service) {
     return service.hasEnded()
         && (scope instanceof ImportScope.WholeSwarm
             || service.tasks().getFirst().state().matches("complete|failed"));
   }
 
-  /** Returns the steps, those of databases first, as all others wait for them. */
+  /** Returns the steps, starting with the services that wait for no other, such as databases. */
   Stream<ImportStep> steps(FoundData found) {
     return source.services().entrySet().stream()
         .sorted(Comparator.comparing(each -> !order.of(each.getKey()).isEmpty()))
         .map(each -> step(each.getKey(), each.getValue(), found));
   }
 
-  /** Returns the volumes and paths whose hosts only the nodes can tell. */
+  /** Returns the volumes and paths that must be looked for on the target's nodes. */
   Stream<String> questions() {
     return source.services().entrySet().stream()
         .filter(
@@ -100,7 +103,7 @@ final class ServiceImport {
       return ImportStep.idle(Action.WAIT, SERVICE, name, unsettled.get());
     }
     List<String> awaited = volumes.awaitedBy(service.spec());
-    // Its tasks would start at once with a volume of that name.
+    // If the target has a volume of that name, the service's tasks would start immediately.
     if (awaited.stream().anyMatch(each -> target.volumes().containsKey(each))) {
       return ImportStep.idle(
           Action.WAIT, SERVICE, name, "needs volume " + String.join(", ", awaited));
@@ -169,7 +172,6 @@ final class ServiceImport {
     return scope instanceof ImportScope.HostByHost hostByHost ? hostByHost.named() : Set.of();
   }
 
-  /** Returns why a service is not copied; empty if it is. */
   private Optional<String> whyNot(
       String name, Inventory.Service service, ServiceSpec copy, SortedMap<Long, String> hosts) {
     if (!named().isEmpty() && !named().contains(name)) {
@@ -201,8 +203,8 @@ final class ServiceImport {
   }
 
   /**
-   * Whether all its data are on the last manager. Its spec is lost when that host leaves, and no
-   * swarm is left that could start a second writer.
+   * Whether all the service's data is on the last Docker Swarm manager. It is then copied by
+   * default: when that host leaves, the spec is lost and no swarm can start a second writer.
    */
   private boolean endsWithTheSwarm(ServiceSpec copy, SortedMap<Long, String> hosts) {
     Predicate<String> isLast =

@@ -21,11 +21,11 @@ import java.util.stream.LongStream;
 import java.util.stream.Stream;
 
 /**
- * Finds the host that has the data of each slot of a service. The operator's label tells, or else
- * the old swarm's tasks. A slot without any, as of a service that is scaled to 0, is looked for on
- * the nodes of the new swarm.
+ * Finds the host that has the data of each slot (replica) of a service that is imported from Docker
+ * Swarm (the source). The operator's label decides, or else the slot's task history. Without
+ * either, as for a service scaled to 0, the volumes are looked for on the nodes of the target.
  *
- * @param copy the service's spec for the new swarm
+ * @param copy the service's spec for the target
  */
 record SlotHosts(
     Inventory source,
@@ -33,10 +33,10 @@ record SlotHosts(
     ImportScope scope,
     Inventory.Service service,
     ServiceSpec copy) {
-  /** Stands for a host that is not known. The slot waits for it, as no node has this name. */
+  /** Placeholder for an unknown host. No node has this name, so the slot stays pending. */
   static final String UNKNOWN = "unknown";
 
-  /** How many slots beyond the replicas are looked for, if each has a volume of its own. */
+  /** How many slots beyond the replicas to search for, if each slot has its own volume. */
   private static final int FURTHER_SLOTS = 20;
 
   /** Returns the volumes and paths that tie a slot to its host. */
@@ -71,7 +71,7 @@ record SlotHosts(
     return hosts;
   }
 
-  /** Returns the volumes and paths for which the nodes have to be asked. */
+  /** Returns the volumes and paths that must be looked for on the target's nodes. */
   Stream<String> questions() {
     return isUnsure()
         ? candidates().stream()
@@ -99,14 +99,14 @@ record SlotHosts(
     return service.spec().label(DataHosts.LABEL).filter(DataHosts.NONE::equals).isPresent();
   }
 
-  /** Returns the hosts that the service's own label names, also by the id of their old node. */
+  /** Returns the hosts that the operator's label names, with node IDs resolved to host names. */
   SortedMap<Long, String> chosen() {
     SortedMap<Long, String> hosts = new TreeMap<>(DataHosts.of(service.spec()));
     hosts.replaceAll((_, host) -> source.node(host).map(Inventory.Node::hostname).orElse(host));
     return hosts;
   }
 
-  /** Returns the hosts of each slot that has run on several, unless the operator has chosen. */
+  /** Returns the hosts of each slot that has run on several, unless the label names one. */
   SortedMap<Long, List<String>> scattered() {
     SortedMap<Long, List<String>> all = new TreeMap<>();
     if (!sources().isEmpty()
@@ -123,7 +123,7 @@ record SlotHosts(
     return service.tasks().stream().filter(task -> task.slot() == slot && task.started()).toList();
   }
 
-  /** Returns the hosts on which a slot has run, the last one first. */
+  /** Returns the hosts on which a slot has run, the most recent first. */
   List<String> ranOn(long slot) {
     return started(slot).stream()
         .flatMap(task -> source.node(task.node()).stream())
@@ -133,13 +133,13 @@ record SlotHosts(
   }
 
   /**
-   * The data are where the slot runs, or else where it was stopped. A slot that has only failed, on
-   * several hosts, may have failed there for lack of its data.
+   * Returns the host where the slot runs, or else where it was stopped. If it has run on several
+   * hosts, failed tasks are ignored, because they may have failed for lack of the data.
    */
   private Optional<String> ofTasks(long slot) {
     List<Inventory.Task> started = started(slot);
     if (source.nodes().size() == 1) {
-      // A slot that has found no room must not take the port of one that has written.
+      // Do not pin a slot that never started: it could take the host port of a slot with data.
       return Optional.of(source.nodes().getFirst().hostname())
           .filter(
               _ ->
@@ -161,8 +161,8 @@ record SlotHosts(
   }
 
   /**
-   * Whether an earlier host of the slot is down or has moved. Docker Swarm has then started the
-   * slot with empty volumes, and both hosts may have data.
+   * Whether an earlier host of the slot is down or has migrated. Docker Swarm then restarted the
+   * slot with empty volumes, so both hosts may have data.
    */
   private boolean hasLostHost(long slot, String last) {
     return ranOn(slot).stream()
@@ -199,7 +199,7 @@ record SlotHosts(
     return sources().stream().anyMatch(name -> name.contains(".Task.Slot"));
   }
 
-  /** Returns the hosts with data that no other slot uses; empty until all hosts have answered. */
+  /** Returns the hosts with data that no other slot uses; empty until all hosts have responded. */
   private Optional<List<String>> holders(long slot, FoundData found, Map<Long, String> taken) {
     boolean complete =
         found.silent().isEmpty()
@@ -219,7 +219,7 @@ record SlotHosts(
     return complete ? Optional.of(holders) : Optional.empty();
   }
 
-  /** Volumes tell more than paths, which hosts may have in advance. */
+  /** Returns the names to search for: volumes if any, as paths may exist without any data. */
   private Stream<String> names(long slot, String host) {
     List<String> telling =
         sources().stream()
@@ -250,7 +250,7 @@ record SlotHosts(
     try {
       return Template.expand(name, context.dot());
     } catch (TemplateException e) {
-      return name; // No task has had a volume of such a name.
+      return name; // No task can have mounted a volume with an invalid template.
     }
   }
 }

@@ -1,19 +1,19 @@
 package io.skep.migration;
 
-/** How far a host has come, in the order of the stages. Their names are stored on the host. */
+/** How far a host has come in a migration from Docker Swarm, in order. Stored on disk by name. */
 public enum Stage {
   /** Nothing has changed yet. */
   PLANNED,
-  /** The file has the nodes' availability, and Docker Swarm may be paused. */
+  /** The nodes' availability is saved, and Docker Swarm's nodes may be paused. */
   PAUSING,
-  /** The file has the last place of each task, and the tasks may be stopped. */
+  /** The last host of each task is saved, and the tasks may be stopped. */
   STOPPING,
   /** The engine may have left Docker Swarm. */
   LEAVING,
-  /** Skep has all objects. */
+  /** The host is in Skep, and all objects are imported. */
   MOVED,
-  /** The host is on its way back. */
+  /** The host is returning to Docker Swarm, by {@code skep migrate back}. */
   RETURNING,
-  /** The host is back, and the file has only the services that wait for other hosts. */
+  /** The host is back in Docker Swarm, but some services still wait for other hosts. */
   RETURNED
 }

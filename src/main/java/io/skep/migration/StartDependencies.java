@@ -29,8 +29,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tells which services are the clients of which databases, as Docker Swarm keeps no such order. A
- * client shares a network with its database, and names it or has no other service to talk to.
+ * Infers a start order for imported services, because Docker Swarm records none. A service waits
+ * for a database or stateful service that shares a network with it, and that it probably uses.
  */
 final class StartDependencies {
   private static final Pattern DATABASE_IMAGE =
@@ -40,7 +40,7 @@ final class StartDependencies {
               + "|clickhouse|influxdb|cockroach|neo4j|etcd|zookeeper|kafka|rabbitmq|nats|minio)"
               + "(-(server|ha|galera|stack))?");
 
-  /** A service waits only for one that is at least as far down this list. */
+  /** A service waits only for one of the same or a later kind. */
   private enum Kind {
     STATELESS,
     STATEFUL,
@@ -48,10 +48,10 @@ final class StartDependencies {
   }
 
   /**
-   * What tells how a service relates to others.
+   * The facts about a service from which its dependencies are inferred.
    *
-   * @param names its names in each of its networks, in lower case
-   * @param words all in its command, variables and configs that could be the name of a host
+   * @param names its DNS names by network, in lower case
+   * @param words the possible host names in its command, environment and configs
    */
   private record Member(
       String name,
@@ -74,11 +74,7 @@ final class StartDependencies {
 
   private final SortedMap<String, List<String>> awaited = new TreeMap<>();
 
-  /**
-   * Finds the order.
-   *
-   * @param starts whether a service is going to run, so that others can wait for it
-   */
+  /** The predicate says whether a service is going to run, so that others can wait for it. */
   StartDependencies(Inventory source, Predicate<Inventory.Service> starts) {
     List<Member> all =
         source.services().entrySet().stream()
@@ -100,7 +96,7 @@ final class StartDependencies {
     }
   }
 
-  /** Returns the services that must run first. Those that need each other start together. */
+  /** Returns the services that must run first. Services in a dependency cycle start together. */
   List<String> of(String service) {
     return awaited.getOrDefault(service, List.of()).stream()
         .filter(server -> !reaches(server, service))
@@ -118,8 +114,9 @@ final class StartDependencies {
   }
 
   /**
-   * The address of a database may be in a secret or in the image, so all its neighbours count as
-   * clients. Another service may need its neighbour to become healthy, and is awaited more rarely.
+   * Whether a client waits for a server on its network. A database's address may be hidden in a
+   * secret or an image, so all its neighbours but other databases wait. The rule for other servers
+   * is stricter, because they may need the client to become healthy.
    */
   private static boolean needs(Member client, Member server, boolean mentionsNone) {
     if (server.kind == Kind.DATABASE) {
@@ -155,7 +152,7 @@ final class StartDependencies {
             .collect(Collectors.toSet()));
   }
 
-  /** A database's image also runs its clients and its backups, with another command. */
+  /** A database image counts as a database unless it only runs a client or a backup script. */
   private static Kind kind(ServiceSpec spec) {
     TaskSpec task = spec.taskTemplate();
     boolean keepsData =

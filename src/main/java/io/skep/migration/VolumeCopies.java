@@ -13,11 +13,11 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
- * Plans the takeover of cluster volumes. Neither swarm knows of the other's attachments, so a
- * volume that cannot be on two nodes is copied only after the old swarm has let go of it. Its
- * services come first, and their tasks wait: Swarm may not detach it before they are removed.
+ * Plans the import of cluster volumes from Docker Swarm. Neither swarm sees the other's
+ * attachments, so a single-node volume is copied only after the old swarm has detached it. Its
+ * services are copied first and wait, because Swarm may detach it only once they are removed.
  *
- * @param detached the volumes that the user knows to be detached, whatever the old swarm says
+ * @param detached the volumes that the user declares detached, whatever the old swarm reports
  * @param hasSecret whether the target has a secret, or gets it in this import
  */
 record VolumeCopies(

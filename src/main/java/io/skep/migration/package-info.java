@@ -1,4 +1,4 @@
-/** Plans the copy of a Docker Swarm into Skep. The command line makes the calls. */
+/** Plans the import or migration of a Docker Swarm into Skep. The CLI makes the API calls. */
 @NullMarked
 package io.skep.migration;
 

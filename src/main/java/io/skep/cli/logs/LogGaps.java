@@ -10,8 +10,8 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * Says which logs cannot be read while they are followed. The stream of a service is silent about a
- * node that is away, and goes on when it is back. For one thread.
+ * Warns while logs are followed about the parts that cannot be read, because a service's log stream
+ * reports no error for an unreachable node and resumes when the node is back. Not thread-safe.
  */
 final class LogGaps {
   private final ApiClient client;
@@ -25,7 +25,7 @@ final class LogGaps {
     this.err = err;
   }
 
-  /** Returns the warning for a service with a reason from the daemon. */
+  /** Formats the warning for an incomplete log, without the daemon's RPC error prefix. */
   static String warning(String service, String reason) {
     return "warning: the log of %s is not complete: %s"
         .formatted(service, reason.replaceFirst("^rpc error: .*? for the following reasons: ", ""));
@@ -45,7 +45,7 @@ final class LogGaps {
     said = found;
   }
 
-  /** If the service or the daemon is gone, its stream ends and says so. */
+  /** Empty if the request fails, because the log stream then reports the failure itself. */
   private List<JsonNode> missing(Match service) {
     try {
       return client

@@ -7,12 +7,12 @@ import java.time.format.DateTimeFormatter;
 import java.util.List;
 import java.util.regex.Pattern;
 
-/** Prints each line after the name of its slot, so that none can pass for another container's. */
+/** Prints log lines, each prefixed with its slot name so that no container can pose as another. */
 final class LogPrinter {
   private static final DateTimeFormatter TIME =
       DateTimeFormatter.ofPattern("uuuu-MM-dd'T'HH:mm:ss.SSSSSSSSS'Z'").withZone(ZoneOffset.UTC);
 
-  /** The terminal's writer would show these as escapes, which makes colored logs hard to read. */
+  /** ANSI color codes. Removed, because the CLI's writer would print them as escaped text. */
   private static final Pattern COLORS = Pattern.compile("\\e\\[[0-9;]*m");
 
   private final PrintWriter out;

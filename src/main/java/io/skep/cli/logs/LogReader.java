@@ -16,10 +16,10 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Reads the answer of {@code GET /services/{id}/logs} with timestamps and details.
+ * Parses the response of {@code GET /services/{id}/logs} with timestamps and details.
  *
- * @param slots returns the name of the slot for the ID of a task
- * @param errors gets the reasons why the log is not complete
+ * @param slots maps a task ID to the name of its slot, such as {@code shop_web.1}
+ * @param errors receives the reasons why the log is incomplete
  */
 record LogReader(UnaryOperator<String> slots, Consumer<LogLine> lines, Consumer<String> errors) {
   /** Far more than the 16 KiB at which an engine splits lines. */

@@ -95,7 +95,7 @@ public final class LogsCommand implements Callable<Integer> {
         gaps.start();
       }
       boolean isComplete = true;
-      // A reader such as head may have ended.
+      // checkError() is true once a reader of the output, such as head, has exited.
       for (boolean isOver = false; !isOver && !out.checkError(); ) {
         isOver = open.await(PRINT_INTERVAL.toMillis(), TimeUnit.MILLISECONDS);
         if (isOver || (follow && System.nanoTime() - backlogAt > BACKLOG_TIMEOUT.toNanos())) {
@@ -146,7 +146,7 @@ public final class LogsCommand implements Callable<Integer> {
             + " (expected: a duration such as 10m, or a time such as 2026-01-31T10:00:00Z)");
   }
 
-  /** Each stream has its own client, as one client has only a few connections over SSH. */
+  /** Reads one service's log with its own client, as a client has few connections over SSH. */
   private void read(ApiClient lookups, Match service, String query, CountDownLatch open) {
     LogReader reader =
         new LogReader(

@@ -7,7 +7,7 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 
-/** Finds the names of the slots of one service's tasks. For one thread. */
+/** Looks up and caches the slot names of one service's tasks. Not thread-safe. */
 final class SlotNames {
   private static final int MAX_TASKS = 10_000;
 
@@ -36,7 +36,7 @@ final class SlotNames {
         : find("/nodes/" + node).map(it -> it.at("/Description/Hostname").asText()).orElse(node);
   }
 
-  /** The object may be gone, or the client may lack the right to read it. */
+  /** Empty if the object was removed, or the client is not permitted to read it. */
   private Optional<JsonNode> find(String path) {
     try {
       return Optional.of(client.get(path));

@@ -24,15 +24,13 @@ import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 /**
- * Collects lines from several threads, and hands them out by time. Logs can exceed the heap, so it
- * moves them to temporary files in sorted batches.
+ * Collects log lines from several threads, and emits them sorted by time. Logs can exceed the heap,
+ * so it spills sorted batches to temporary files and merges them.
  */
 final class SortedLines {
   static final long BATCH_BYTES = 8L << 20;
 
   private static final int MAX_BATCHES = 512;
-
-  /** What a line takes in the heap besides its text. */
   private static final int LINE_BYTES = 100;
 
   private record Batch(FileChannel file, int lines) {}
@@ -56,7 +54,7 @@ final class SortedLines {
     }
   }
 
-  /** Passes on all lines that it has. Those with the same time keep their order. */
+  /** Emits and removes all lines. Lines with the same time keep their order. */
   synchronized void drain(Consumer<LogLine> out) {
     lines.sort(Comparator.comparing(LogLine::time));
     Queue<Head> heads =

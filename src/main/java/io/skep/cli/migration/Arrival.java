@@ -10,10 +10,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
-/** Tells what of the old swarm does not run in Skep yet. */
+/**
+ * Reports which hosts and services of the migrated Docker Swarm are not in Skep yet. The methods
+ * named {@code pending...} return a phrase that follows "Waiting for", or an empty list when done.
+ */
 record Arrival(Inventory old, ApiClient skep) {
 
-  /** Names those of the nodes whose hosts have not joined. */
   List<String> absent(List<Inventory.Node> nodes) {
     Inventory now = old.withNodes(SwarmReader.nodes(skep));
     List<String> names =
@@ -21,7 +23,7 @@ record Arrival(Inventory old, ApiClient skep) {
     return names.isEmpty() ? names : List.of(String.join(", ", names) + " to join");
   }
 
-  /** Returns the hosts of the old swarm that a slot waits for, and that have not joined. */
+  /** Returns the hosts that hold data of a service and have not joined Skep yet. */
   List<String> absentWithData() {
     Inventory now = SwarmReader.target(skep, old);
     return now.services().values().stream()
@@ -35,7 +37,6 @@ record Arrival(Inventory old, ApiClient skep) {
     return swarm.nodes().stream().anyMatch(node -> node.hostname().equals(hostname));
   }
 
-  /** Names the services with a slot whose host is not known. */
   List<String> unplaced() {
     List<String> names =
         SwarmReader.target(skep, old).services().entrySet().stream()
@@ -47,17 +48,13 @@ record Arrival(Inventory old, ApiClient skep) {
         : List.of("the host with the data of " + String.join(", ", names));
   }
 
-  /** Whether a node may still wait for its labels. */
+  /** Whether a node is paused, as it is from its join until it gets its old labels. */
   boolean hasPausedNode() {
     return SwarmReader.nodes(skep).stream()
         .anyMatch(node -> node.availability().equals(ImportPlan.JOINING));
   }
 
-  /**
-   * Names the services with fewer running tasks than they had.
-   *
-   * @param later the hosts whose tasks do not count
-   */
+  /** Services that run fewer tasks than before, not counting tasks on the excluded hosts. */
   List<String> starting(Set<String> later) {
     List<String> names = new ArrayList<>();
     for (JsonNode service : skep.get("/services?status=true")) {

@@ -14,16 +14,11 @@ import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** Reads and saves a {@link ComposeFile}. */
+/** Exports the services of a swarm as a Compose file. */
 public final class ComposeExport {
   private ComposeExport() {}
 
-  /**
-   * Translates the services of a stack.
-   *
-   * @param stack empty for all services
-   * @param file where it will be saved; null if it is only printed
-   */
+  /** Translates a stack ("" for all services). The file is null if the result is only printed. */
   public static ComposeFile read(ApiClient api, String stack, @Nullable Path file) {
     String name = file == null ? null : String.valueOf(file.getFileName());
     ComposeFile services = new ComposeFile(SwarmReader.objects(api), stack, name);
@@ -34,7 +29,6 @@ public final class ComposeExport {
     return services;
   }
 
-  /** Writes the file, and the configs beside it. */
   public static void save(ComposeFile services, Path file) throws IOException {
     write(file, services.yaml().getBytes(StandardCharsets.UTF_8));
     for (Map.Entry<String, byte[]> config : services.configs().entrySet()) {
@@ -43,8 +37,8 @@ public final class ComposeExport {
   }
 
   /**
-   * Only the owner may read a new file, as variables may be secret. An existing one keeps its mode.
-   * A link, device or pipe, such as {@code /dev/stdout}, is written to and not replaced.
+   * Writes a file. A new file is readable only by its owner, because environment variables may be
+   * secret; an existing file keeps its mode. A link, device or pipe is written to, not replaced.
    */
   private static void write(Path file, byte[] content) throws IOException {
     if (Files.notExists(file)) {

@@ -16,7 +16,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import javax.net.ssl.SSLSocket;
 
-/** The control port of a manager, on which Docker Swarm or Skep may answer. */
+/** Probes a manager's control port, on which Docker Swarm or Skep may listen during a migration. */
 record ControlPort(String host, int port) {
   private static final int CONTROL_PORT = 2377;
   private static final int PATIENCE_MILLIS = 3000;
@@ -31,12 +31,12 @@ record ControlPort(String host, int port) {
         return new ControlPort(uri.getHost(), uri.getPort() < 0 ? CONTROL_PORT : uri.getPort());
       }
     } catch (IllegalArgumentException expected) {
-      // The same message serves.
+      // Reported below, like any other invalid address.
     }
     throw new CommandFailed("manager: " + address + " (expected: HOST:PORT)");
   }
 
-  /** Returns the root certificate of the swarm; empty unless Skep answers. Sends no secret. */
+  /** Returns Skep's root CA certificate, unverified; empty unless Skep is listening. */
   Optional<String> rootOfSkep() {
     try (Socket plain = connect(port);
         Socket tls =
@@ -54,7 +54,7 @@ record ControlPort(String host, int port) {
     }
   }
 
-  /** Whether a manager of the swarm with this root certificate answers. */
+  /** Whether the port belongs to a manager of the swarm with this root CA certificate. */
   boolean isManagerOf(String root) {
     try (Socket plain = connect(port);
         SSLSocket tls =
@@ -70,15 +70,15 @@ record ControlPort(String host, int port) {
   }
 
   /**
-   * Fails if a firewall keeps this host from the Raft port, which Skep's managers need and Docker
-   * Swarm's do not. Nothing listens there yet, so a refusal is the right answer.
+   * Fails if a firewall blocks the manager's Raft port, which Skep needs and Docker Swarm does not.
+   * Nothing listens there yet, so "connection refused" counts as success.
    */
   void requireRaftPort() {
     int raft = new NodePorts(port).raft();
     try {
       connect(raft).close();
     } catch (ConnectException expected) {
-      // The packet has arrived.
+      // The host refused the connection, so the port is reachable.
     } catch (IOException e) {
       throw new CommandFailed(
           "cannot reach %s:%d (%s). Managers need this TCP port of each other; open it first"
@@ -86,7 +86,7 @@ record ControlPort(String host, int port) {
     }
   }
 
-  /** Fails if another program on this host has that port. */
+  /** Fails if another program on this host is bound to the Raft port. */
   void requireFreeRaftPort() {
     int raft = new NodePorts(port).raft();
     try (ServerSocket socket = new ServerSocket()) {
@@ -98,7 +98,6 @@ record ControlPort(String host, int port) {
     }
   }
 
-  /** Whether the manager takes connections at another port. */
   boolean listensAt(int other) {
     try {
       connect(other).close();

@@ -9,10 +9,10 @@ import java.nio.charset.StandardCharsets;
 import java.util.List;
 import picocli.CommandLine;
 
-/** Points this user's {@code docker} command at the swarm that the host is in. */
+/** Switches this user's {@code docker} context between Skep and the engine during a migration. */
 record DockerContext(URI skep, Progress progress) {
 
-  /** Runs {@code skep context}. The host has moved whether or not that works. */
+  /** Runs {@code skep context}. A failure is only a warning: the host has migrated anyway. */
   void useSkep() {
     int exit =
         new CommandLine(new ContextCommand())
@@ -25,7 +25,7 @@ record DockerContext(URI skep, Progress progress) {
             : "warning: the command 'docker' does not use Skep yet; run 'skep context'");
   }
 
-  /** Takes that back; does nothing without a {@code docker} command. */
+  /** Undoes {@link #useSkep}. Does nothing if {@code docker} is not installed. */
   void useEngine() {
     if (docker("inspect", "--format", "{{.Name}}").equals("skep")) {
       docker("use", "default");

@@ -19,16 +19,19 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
-/** Stops all tasks of Docker Swarm through a manager, and starts them again beside their data. */
+/**
+ * Controls Docker Swarm through a manager: stops all tasks for a migration, and after {@code skep
+ * migrate back} restarts each task on the host that has its volumes.
+ */
 record DockerSwarm(ApiClient engine, Progress progress) {
   private static final Duration LIMIT = Duration.ofMinutes(2);
 
-  /** Keeps the swarm from starting a task away from its data. Also works on Skep's API. */
+  /** Pauses all nodes so that no task starts away from its volumes. Also works on Skep. */
   void pause() {
     setAvailability(node -> node.availability().equals("drain") ? "drain" : "pause");
   }
 
-  /** Has the swarm stop its tasks, each with its own signal and grace period. */
+  /** Drains all nodes, so that each task is stopped with its own signal and grace period. */
   void stopTasks(Inventory saved) {
     setAvailability(_ -> "drain");
     Optional<String> left =
@@ -82,12 +85,14 @@ record DockerSwarm(ApiClient engine, Progress progress) {
         });
   }
 
-  /** Gives the nodes the availability that they had. */
   void activate(Inventory saved) {
     setAvailability(node -> saved.node(node.id()).orElse(node).availability());
   }
 
-  /** Starts the stopped tasks again, and returns the plan by which it did. */
+  /**
+   * Restarts the stopped tasks, and returns the plan. Services with volumes are scaled up in rounds
+   * with one active node each, because Docker Swarm's scheduler ignores volumes.
+   */
   ReturnPlan restart(SavedSwarm saved) {
     Inventory old = saved.inventory();
     Inventory now = SwarmReader.slots(engine);
@@ -104,7 +109,7 @@ record DockerSwarm(ApiClient engine, Progress progress) {
     if (plan.replicas().isEmpty()) {
       return plan;
     }
-    Progress.pause(Duration.ofSeconds(1)); // so that the other tasks spread over all nodes
+    Progress.pause(Duration.ofSeconds(1)); // Lets the tasks without volumes spread over all nodes.
     for (ReturnPlan.Round round : plan.rounds()) {
       pause();
       Updates.spec(engine, "/nodes/" + round.node(), spec -> spec.put("Availability", "active"));
@@ -119,8 +124,8 @@ record DockerSwarm(ApiClient engine, Progress progress) {
   }
 
   /**
-   * Makes Docker Swarm forget how the tasks of a service have ended. The forced update, while all
-   * nodes are drained, covers a global service and the tasks that a node which is down keeps.
+   * Clears a service's task history, so that its restart policy does not apply. The forced update,
+   * while all nodes are drained, covers a global service and the tasks of a node that is down.
    */
   private void forget(Inventory saved, String service) {
     Updates.spec(
@@ -138,9 +143,9 @@ record DockerSwarm(ApiClient engine, Progress progress) {
     return Objects.requireNonNull(saved.services().get(service)).spec().isGlobal();
   }
 
-  /** Scales services up, and notes in the plan those that Docker Swarm leaves short. */
+  /** Scales services up, and records in the plan those that do not reach their replicas. */
   private void refill(Inventory saved, SortedMap<String, Long> slots, ReturnPlan plan) {
-    // The second update makes the previous spec, to which a rollback leads, one with all replicas.
+    // Scale twice, so that the previous spec, which a rollback restores, also has all replicas.
     for (int update = 0; update < 2; update++) {
       slots.forEach((service, count) -> scale(saved, service, count));
     }
@@ -169,9 +174,8 @@ record DockerSwarm(ApiClient engine, Progress progress) {
   }
 
   /**
-   * Scales a service to 0 until none of its tasks is listed. A slot with an ended task would count
-   * as filled, and each update removes only the newest of them. A node that is down keeps its
-   * tasks.
+   * Scales a service to 0 until all its tasks are removed, except on nodes that are down. Each
+   * update removes only a slot's newest task, and a slot with an old task would count as filled.
    */
   private void empty(Inventory saved, String service) {
     progress.require(
@@ -218,7 +222,7 @@ record DockerSwarm(ApiClient engine, Progress progress) {
         .toList();
   }
 
-  /** Removes a service's tasks, as a pending one would start empty once other nodes are active. */
+  /** Removes a service's tasks, since a pending task would start elsewhere without its data. */
   private void withdraw(Inventory saved, ReturnPlan plan, String service) {
     plan.postpone(service);
     empty(saved, service);
@@ -230,7 +234,7 @@ record DockerSwarm(ApiClient engine, Progress progress) {
         && wanted.stream().noneMatch(task -> task.node().isEmpty());
   }
 
-  /** Also keeps the operator's label true, as it decides the next migration. */
+  /** Also restores the saved {@link DataHosts#LABEL}, which the next migration reads. */
   private void scale(Inventory saved, String service, long replicas) {
     Optional<String> hosts =
         Objects.requireNonNull(saved.services().get(service)).spec().label(DataHosts.LABEL);

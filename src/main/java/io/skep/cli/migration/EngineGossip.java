@@ -9,19 +9,19 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 
-/**
- * The gossip among the engines of Docker Swarm. An engine whose last peer leaves at the same moment
- * keeps the gossip's port until it restarts, and then has no overlay networks in any swarm.
- */
+/** Waits on the gossip among Docker Swarm's engines, which their overlay networks depend on. */
 record EngineGossip(ApiClient engine, Progress progress) {
   static final int PORT = 7946;
 
   private static final Duration LIMIT = Duration.ofSeconds(8);
 
-  /** An engine that has found no peer tries again after a minute. */
+  /** Over a minute, which is how long an engine that found no peer waits before it retries. */
   private static final Duration PEERS_TIMEOUT = Duration.ofSeconds(90);
 
-  /** Lets the host with the highest address leave after all others. */
+  /**
+   * Makes the host with the highest address leave last. An engine whose last peer leaves at the
+   * same moment holds the gossip port until it restarts, and so loses overlay networking.
+   */
   void awaitTurn(String address) {
     Optional<String> _ =
         progress.await(
@@ -35,8 +35,8 @@ record EngineGossip(ApiClient engine, Progress progress) {
   }
 
   /**
-   * Waits until this many engines gossip, because a node is ready before that, and its tasks would
-   * neither find nor reach the others. Only the ingress network shows the peers.
+   * Waits until {@code count} engines gossip. A node reports ready before that, when its tasks
+   * cannot yet resolve or reach other tasks. Only the ingress network lists the peers.
    */
   void awaitPeers(int count) {
     progress
@@ -67,8 +67,8 @@ record EngineGossip(ApiClient engine, Progress progress) {
   }
 
   /**
-   * A worker that starts its gossip before any manager does tries again only after a minute. The
-   * port may still be Skep's until the engine has opened the control port.
+   * Waits until a Docker Swarm manager gossips, because a worker that starts first retries only
+   * after a minute. Checks the control port too, as until then the gossip port may still be Skep's.
    */
   void awaitManager(List<String> managers) {
     Optional<String> _ =
@@ -86,7 +86,7 @@ record EngineGossip(ApiClient engine, Progress progress) {
                     : List.of("a manager to be back in Docker Swarm"));
   }
 
-  /** Whether the port is free, or becomes so within seconds. */
+  /** Whether the gossip port is free, or becomes free within seconds. */
   boolean isPortFree() {
     return progress
         .await(

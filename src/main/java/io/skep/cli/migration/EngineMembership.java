@@ -13,17 +13,17 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Takes this host's engine out of Docker Swarm, and back in as the same node. The engine loads the
- * directory that it finds when it is asked to create or join a swarm, so it needs no restart.
+ * Takes this host's engine out of Docker Swarm, and back in as the same node. Rejoining needs no
+ * restart: the engine loads its restored state directory when asked to create or join a swarm.
  */
 record EngineMembership(ApiClient engine, SwarmDirectory directory, Progress progress) {
-  /** The grace of tasks that Docker Swarm could not stop. Their own is not known on a worker. */
+  /** For tasks that Docker Swarm failed to stop. A worker cannot see their own grace period. */
   private static final int GRACE_SECONDS = 45;
 
   private static final int ATTEMPTS = 3;
   private static final Duration LIMIT = Duration.ofMinutes(2);
 
-  /** Returns the section {@code Swarm} of the engine's info. */
+  /** Returns the {@code Swarm} section of the engine's {@code /info}. */
   JsonNode info() {
     return engine.get("/info").path("Swarm");
   }
@@ -32,7 +32,7 @@ record EngineMembership(ApiClient engine, SwarmDirectory directory, Progress pro
     return !info().path("LocalNodeState").asText().equals("inactive");
   }
 
-  /** Keeps the engine's directory, and leaves Docker Swarm. */
+  /** Backs up the engine's swarm directory, and leaves Docker Swarm. */
   void leave() throws IOException {
     if (isInSwarm()) {
       stopTasks();
@@ -72,9 +72,10 @@ record EngineMembership(ApiClient engine, SwarmDirectory directory, Progress pro
   }
 
   /**
-   * Waits until this host may leave Skep. The first manager leaves before all others, because it
-   * may refuse, and because Skep would start the slots of a host that has left on empty volumes. A
-   * worker also waits until a manager is back, as a silent Skep may only be restarting.
+   * Waits until this host may leave Skep to return to Docker Swarm. The manager that led the
+   * migration leaves first, because it may refuse the return, and because Skep would restart a
+   * departed host's tasks on empty volumes. A worker also waits for a Docker Swarm manager, because
+   * an unresponsive Skep may only be restarting.
    */
   void awaitTurnToReturn(HostRecord host) throws IOException {
     List<String> managers = directory.managers();
@@ -98,8 +99,8 @@ record EngineMembership(ApiClient engine, SwarmDirectory directory, Progress pro
   }
 
   /**
-   * Has the engine load the kept directory, and waits until it is its former node. A manager needs
-   * most managers for that, and a worker needs a leader.
+   * Makes the engine load the backed-up swarm directory, and waits until it is active as the same
+   * node. A manager needs a quorum for that, and a worker needs a leader.
    */
   void resume(HostRecord host) throws IOException {
     List<String> managers = directory.managers();
@@ -107,7 +108,7 @@ record EngineMembership(ApiClient engine, SwarmDirectory directory, Progress pro
     for (int attempt = 1; !isActive(); attempt++) {
       CompletableFuture<String> answer = CompletableFuture.completedFuture("");
       if (!isInSwarm()) {
-        // An engine that meets Skep in place of a manager gives up, and deletes its directory.
+        // An engine that reaches Skep in place of its manager aborts, and deletes its directory.
         progress.require(Progress.NO_LIMIT, () -> stillInSkep(managers));
         if (!node.isManager()) {
           new EngineGossip(engine, progress).awaitManager(managers);
@@ -148,7 +149,7 @@ record EngineMembership(ApiClient engine, SwarmDirectory directory, Progress pro
         .toList();
   }
 
-  /** Puts the directory back; returns the engine's refusal, which may take long. */
+  /** Restores the directory and starts init or join; the future has the error, or "". */
   private CompletableFuture<String> load(HostRecord host, List<String> managers)
       throws IOException {
     directory.restore();
@@ -167,7 +168,7 @@ record EngineMembership(ApiClient engine, SwarmDirectory directory, Progress pro
       JsonNode spec = host.membership().at("/Cluster/Spec");
       request.put("AdvertiseAddr", ownAddress(host, request));
       request.put("DataPathPort", host.membership().at("/Cluster/DataPathPort").asLong());
-      // The engine stores this number, and rotates the root certificate if it has changed.
+      // The engine stores this counter, and would rotate the root CA if it changed.
       request
           .withObject("/Spec/CAConfig")
           .put("ForceRotate", spec.at("/CAConfig/ForceRotate").asLong());
@@ -179,7 +180,7 @@ record EngineMembership(ApiClient engine, SwarmDirectory directory, Progress pro
         () -> tryTo(Method.POST, path, request.toString()), Thread::startVirtualThread);
   }
 
-  /** A manager that has joined may have left the choice of its address to the engine. */
+  /** Returns the configured advertise address, or else the one that the engine had chosen. */
   static String ownAddress(HostRecord host, JsonNode addresses) {
     String given = addresses.path("AdvertiseAddr").asText();
     return given.isEmpty() ? host.membership().path("NodeAddr").asText() : given;

@@ -11,16 +11,16 @@ import java.nio.file.Path;
 import java.util.stream.Stream;
 
 /**
- * Lets a container run the host's own {@code sleep} and {@code cat}, so that a migration needs no
- * registry: an empty image, and the host's programs as read-only mounts.
+ * Lets a temporary container run the host's own {@code sleep} and {@code cat}, so that a migration
+ * needs no registry: provides an empty image, and read-only mounts of the host's programs.
  */
 record HostPrograms(ApiClient engine) {
-  /** The label of the image, and so of its containers. */
+  /** Marks the empty image, and by inheritance its containers. */
   static final String LABEL = "io.skep.migration";
 
   private static final String EMPTY_TAR = "\0".repeat(1024);
 
-  /** Returns the id of the image, by which Docker Swarm does not try to pull it. */
+  /** Returns the image's ID, creating it if needed. Docker Swarm does not try to pull an ID. */
   String image() {
     return images()
         .findFirst()
@@ -51,7 +51,7 @@ record HostPrograms(ApiClient engine) {
     return mounts;
   }
 
-  /** Removes the image and its containers, also those of a command that was interrupted. */
+  /** Removes the image and its containers, including leftovers of an interrupted command. */
   void remove() {
     for (JsonNode container : engine.get("/containers/json?all=1&filters=" + filter())) {
       engine.call(Method.DELETE, "/containers/" + container.path("Id").asText() + "?force=1", "");

@@ -6,14 +6,14 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How far this host has come, so that an interrupted command can go on.
+ * This host's stored progress in a migration from Docker Swarm, so that an interrupted command can
+ * resume. The "first manager" is the one that made the plan and migrates before the other hosts.
  *
- * @param file the saved swarm; empty unless this is the manager that moves first
- * @param membership the section {@code Swarm} of the engine's info, from before the move
- * @param attachments those of plain containers that are still to be made again
+ * @param file the path of the {@link SavedSwarm}; empty except on the first manager
+ * @param membership the {@code Swarm} section of the engine's info from before the migration
+ * @param attachments the swarm networks to which non-task containers must still be reconnected
  * @param sendsLogins whether the services get the user's registry logins
- * @param firstManager the address of the manager that moves first; null on that manager, and in a
- *     record of release 0.4
+ * @param firstManager its address; null on that manager itself, and in a record of release 0.4
  */
 record HostRecord(
     Stage stage,

@@ -26,7 +26,7 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
-/** {@code skep import-swarm}. */
+/** {@code skep import-swarm}: copies the objects of a running or saved Docker Swarm into Skep. */
 @Command(
     name = "import-swarm",
     description = {

@@ -24,7 +24,7 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
-/** {@code skep migrate back}. */
+/** {@code skep migrate back}: undoes a migration, returning this host from Skep to Docker Swarm. */
 @Command(
     name = "back",
     description = {
@@ -94,7 +94,7 @@ final class MigrateBackCommand implements Callable<Integer> {
     options.api.print(spec, result, _ -> {});
   }
 
-  /** Returns the plan by which this host has started the tasks, if that is its part. */
+  /** Runs the steps. Returns the restart plan if this host restarted the tasks. */
   private Optional<ReturnPlan> perform(List<Back> steps, MovingHost host, HostRecord begun)
       throws IOException {
     HostRecord record = begun;
@@ -140,7 +140,7 @@ final class MigrateBackCommand implements Callable<Integer> {
     return plan;
   }
 
-  /** Keeps only the services that wait for other hosts. */
+  /** Cleans up, but keeps a file with the services that still wait for their hosts. */
   private static void finish(MovingHost host, HostRecord record, Optional<ReturnPlan> plan)
       throws IOException {
     Optional<SavedSwarm> rest =
@@ -177,8 +177,9 @@ final class MigrateBackCommand implements Callable<Integer> {
   }
 
   /**
-   * Returns the saved swarm with the host of each slot's data, or refuses the way back. Skep may
-   * have no leader. Until the move is complete, slots are where Docker Swarm had them.
+   * Returns the saved swarm with the current host of each slot's data. Fails without {@code
+   * --force} if a slot could not start there. Accepts stale reads, as Skep may have no leader.
+   * Before the migration completes, a failed read is harmless: no slot has changed hosts yet.
    */
   private SavedSwarm withHosts(MovingHost host, HostRecord record) {
     SavedSwarm saved = host.file(record).read();
@@ -208,7 +209,7 @@ final class MigrateBackCommand implements Callable<Integer> {
     return saved.with(hosts);
   }
 
-  /** Keeps the managers that stay in Skep from starting this host's slots on empty volumes. */
+  /** Stops the remaining Skep managers from restarting this host's tasks on empty volumes. */
   private static void pauseSkep(MovingHost host) {
     try {
       host.skep().api().allowStale(_ -> {});
@@ -227,7 +228,7 @@ final class MigrateBackCommand implements Callable<Integer> {
     host.progress().say("This host has left Skep");
   }
 
-  /** A daemon that does not answer is no obstacle if the host has never been in its swarm. */
+  /** An unreachable Skep daemon counts as "no" only if this host never joined its swarm. */
   private static boolean isInSkep(MovingHost host, HostRecord record) {
     if (host.docker().isInSwarm()) {
       return false;

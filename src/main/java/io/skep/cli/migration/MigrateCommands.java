@@ -3,7 +3,7 @@ package io.skep.cli.migration;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-/** {@code skep migrate}. */
+/** {@code skep migrate}: the parent of the commands that migrate a Docker Swarm to Skep. */
 @Command(
     name = "migrate",
     description = {

@@ -21,7 +21,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Spec;
 
-/** {@code skep migrate finish}. */
+/** {@code skep migrate finish}: deletes Docker Swarm's saved state, making the migration final. */
 @Command(
     name = "finish",
     description =
@@ -72,7 +72,7 @@ final class MigrateFinishCommand implements Callable<Integer> {
     host.progress().say("The migration is finished");
   }
 
-  /** A host that moves later needs the file for its labels, and may have the only copy of data. */
+  /** Fails if a host with data has not joined; warns about other hosts, which lose their labels. */
   private static void requireAllHosts(Inventory old, ApiClient skep, Progress progress) {
     List<String> joined = SwarmReader.nodes(skep).stream().map(Inventory.Node::hostname).toList();
     List<String> absent = new Arrival(old, skep).absentWithData();
@@ -90,7 +90,7 @@ final class MigrateFinishCommand implements Callable<Integer> {
                 progress.say("warning: " + name + " has not moved, and will not get its labels"));
   }
 
-  /** The labels have done their work where all tasks run. Removing them restarts nothing. */
+  /** Removes the labels that the import added from fully running services. Restarts no task. */
   private static void removeLabels(Inventory old, ApiClient skep) {
     for (JsonNode service : skep.get("/services?status=true")) {
       List<String> added =

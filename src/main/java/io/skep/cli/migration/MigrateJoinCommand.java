@@ -21,7 +21,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/** {@code skep migrate join}. */
+/** {@code skep migrate join}: migrates this host to Skep after the manager that made the plan. */
 @Command(
     name = "join",
     description =
@@ -90,7 +90,7 @@ final class MigrateJoinCommand implements Callable<Integer> {
     }
   }
 
-  /** Checks all that could fail later, and changes nothing until Skep runs on the manager. */
+  /** Runs all checks up front, then waits until the manager runs Skep. Changes nothing. */
   private static HostRecord await(MovingHost host, ControlPort manager, JoinToken token)
       throws IOException {
     if (!host.docker().isInSwarm()) {
@@ -117,7 +117,7 @@ final class MigrateJoinCommand implements Callable<Integer> {
     return new HostRecord(Stage.PLANNED, "", membership, List.of(), false, manager.toString());
   }
 
-  /** Returns Skep's root certificate once it runs there; empty if another command is awaited. */
+  /** Returns Skep's root CA once the manager runs Skep; empty if it rejects this command. */
   private static Optional<String> awaitManager(
       MovingHost host, ControlPort manager, JoinToken token) throws IOException {
     boolean manages = host.docker().directory().node().isManager();

@@ -13,7 +13,7 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/** {@code skep migrate plan}. */
+/** {@code skep migrate plan}: saves the Docker Swarm to a file, and prints the migration plan. */
 @Command(
     name = "plan",
     description =
@@ -43,7 +43,8 @@ final class MigratePlanCommand implements Callable<Integer> {
     SavedSwarmFile file =
         new SavedSwarmFile(place.toAbsolutePath().normalize(), host.folder().key());
     if (file.exists()) {
-      file.read(); // Only a file of an earlier plan may be replaced.
+      // Throws unless the file is an earlier plan, so that no other file is overwritten.
+      file.read();
     }
     Optional<SavedSwarm> earlier =
         before

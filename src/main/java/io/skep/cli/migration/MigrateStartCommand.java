@@ -34,16 +34,17 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
-/** {@code skep migrate start}. */
+/** {@code skep migrate start}: migrates all services, and this manager, from Docker Swarm. */
 @Command(
     name = "start",
     description =
         "On the manager that has made the plan: wait for the other hosts, stop all tasks of Docker"
             + " Swarm, and start them in Skep.")
 final class MigrateStartCommand implements Callable<Integer> {
-  /** After this time, the services start on the hosts that have joined. */
+  /** After this wait for the other hosts, the services start on those that have joined. */
   private static final Duration JOIN_LIMIT = Duration.ofSeconds(90);
 
+  /** How long to wait for services whose data is on a host that is missing or unknown. */
   private static final Duration FIND_LIMIT = Duration.ofSeconds(30);
 
   @Mixin private final MigrationOptions options = new MigrationOptions();
@@ -162,7 +163,7 @@ final class MigrateStartCommand implements Callable<Integer> {
     }
   }
 
-  /** Returns the swarm as it is once nothing can change it; refuses if it can no longer move. */
+  /** Pauses Docker Swarm and reads it again. Unpauses and fails if it can no longer migrate. */
   private static SavedSwarm pause(
       MovingHost host, HostRecord record, SavedSwarm before, DockerSwarm docker)
       throws IOException {
@@ -187,7 +188,7 @@ final class MigrateStartCommand implements Callable<Integer> {
     return saved;
   }
 
-  /** Waits for the other hosts, and reads the swarm again. The services still run. */
+  /** Waits for the other hosts while the services still run, and reads the swarm again. */
   private SavedSwarm awaitOthers(MovingHost host, SavedSwarmFile file, SavedSwarm planned)
       throws IOException {
     if (others(planned).isEmpty()) {
@@ -198,7 +199,7 @@ final class MigrateStartCommand implements Callable<Integer> {
     WaitingHosts waiting = new WaitingHosts(host.engine());
     waiting.await(planned, others(planned), progress);
     waiting.dismiss(progress);
-    SavedSwarm saved = reread(host, file, planned); // The wait may have been long.
+    SavedSwarm saved = reread(host, file, planned); // The swarm may have changed during the wait.
     PlanReport report = PlanReport.of(saved, host);
     if (report.isRefused()) {
       report.printFindings(progress.out());
@@ -244,7 +245,7 @@ final class MigrateStartCommand implements Callable<Integer> {
     return step.action() == ImportStep.Action.LABEL;
   }
 
-  /** Creates the objects in Skep, and returns what was done for each. */
+  /** Creates the objects in Skep, and returns a result row for each. */
   private ArrayNode createObjects(
       MovingHost host, HostRecord record, SavedSwarm saved, Map<String, String> logins)
       throws IOException {
@@ -253,8 +254,8 @@ final class MigrateStartCommand implements Callable<Integer> {
     SwarmImport copy = importOf(host, saved, logins);
     if (!(others(saved).isEmpty() && record.attachments().isEmpty())) {
       copy.run(step -> !(step.work() instanceof ImportStep.CreateService));
-      new PlainContainers(skep).attach(record.attachments()); // Services may need them.
-      // Otherwise all replicas would start on this host.
+      // Services may need these containers. The wait below keeps replicas from all starting here.
+      new PlainContainers(skep).attach(record.attachments());
       Arrival arrival = new Arrival(saved.inventory(), skep);
       Optional<String> _ = progress.await(JOIN_LIMIT, () -> arrival.absent(others(saved)));
     }
@@ -272,7 +273,7 @@ final class MigrateStartCommand implements Callable<Integer> {
     SwarmImport copy = importOf(host, saved, Map.of());
     Arrival arrival = new Arrival(saved.inventory(), host.skep().api());
     progress.say("Skep has all services");
-    // What needs a host that moves later cannot run, however long this waits.
+    // Wait only briefly if data is on hosts that migrate later: those services cannot start.
     List<String> later = new ArrayList<>(arrival.absentWithData());
     others(saved).forEach(node -> later.remove(node.hostname()));
     Optional<String> lacking =
@@ -286,7 +287,7 @@ final class MigrateStartCommand implements Callable<Integer> {
               return absent.isEmpty() ? arrival.starting(without) : absent;
             });
     host.settleIn(moved);
-    // A node that has just joined may not have answered which volumes it has.
+    // A node that has just joined may not have reported its volumes yet.
     progress
         .await(
             FIND_LIMIT,

@@ -14,8 +14,9 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Optional;
 
 /**
- * What a host keeps of a migration in the daemon's data directory. The daemon deletes {@code
- * migration} when the migration is finished; the key stays, as the file may still have jobs.
+ * The files of a migration from Docker Swarm, in the daemon's data directory. The daemon deletes
+ * the subdirectory {@code migration} at the end. The key of the saved swarm is stored outside it,
+ * because jobs may still be imported from that file.
  */
 record MigrationFolder(Path data) {
   static final MigrationFolder DEFAULT = new MigrationFolder(Path.of("/var/lib/skep"));
@@ -24,13 +25,13 @@ record MigrationFolder(Path data) {
     return data.resolve("migration.key");
   }
 
-  /** Returns the file for the services that a way back has left waiting. */
+  /** Returns the file for services that {@code skep migrate back} could not start yet. */
   Path rest() throws IOException {
     create(folder());
     return folder().resolve("rest.age");
   }
 
-  /** Returns where the engine's swarm directory is kept. */
+  /** Returns the location of the backup of the engine's swarm directory. */
   Path dockerSwarm() {
     return folder().resolve("docker-swarm");
   }
@@ -48,7 +49,7 @@ record MigrationFolder(Path data) {
     return folder().resolve("host.json");
   }
 
-  /** Keeps other commands of a migration out until the channel is closed. */
+  /** Locks out other migration commands until the channel is closed. */
   FileChannel lock() throws IOException {
     create(data);
     FileChannel file =
@@ -66,7 +67,7 @@ record MigrationFolder(Path data) {
     return stored().filter(host -> host.stage() != Stage.RETURNED);
   }
 
-  /** Returns the record of a way back that has left services waiting for their hosts. */
+  /** Returns the record if {@code skep migrate back} left services waiting for their hosts. */
   Optional<HostRecord> returned() throws IOException {
     return stored().filter(host -> host.stage() == Stage.RETURNED);
   }
@@ -77,14 +78,13 @@ record MigrationFolder(Path data) {
         : Optional.empty();
   }
 
-  /** Stores the record, and returns it. */
   HostRecord write(HostRecord host) throws IOException {
     create(folder());
     AtomicFile.replace(recordFile(), PlainJson.MAPPER.writeValueAsBytes(host), AtomicFile.PRIVATE);
     return host;
   }
 
-  /** The record goes first, so that nothing can resume with half of the state. */
+  /** Deletes the record first, so that no command can resume from half-deleted state. */
   void delete() throws IOException {
     Files.deleteIfExists(recordFile());
     Directories.delete(folder());

@@ -16,7 +16,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 
-/** The options of all steps of a migration, and what a step runs in. */
+/** The options that all {@code skep migrate} subcommands share, and the setup to run one. */
 final class MigrationOptions {
   private static final String USUAL_ENGINE = "unix:///var/run/docker.sock";
 
@@ -34,12 +34,11 @@ final class MigrationOptions {
       description = "the daemon's data directory (default: ${DEFAULT-VALUE})")
   Path data = MigrationFolder.DEFAULT.data();
 
-  /** A step of a migration. */
   interface Step {
     void on(MovingHost host) throws IOException;
   }
 
-  /** Runs a step while no other one runs on this host. With JSON, progress goes to stderr. */
+  /** Runs a step under this host's migration lock. With JSON, progress goes to stderr. */
   int run(CommandSpec command, Step step) {
     Endpoint daemon = api.onThisHost();
     Endpoint ofEngine =
@@ -70,7 +69,7 @@ final class MigrationOptions {
     }
   }
 
-  /** Whether the engine's usual socket is Skep's. */
+  /** Whether Skep has taken over Docker's default socket, and the engine listens elsewhere. */
   boolean hasEngineMoved() {
     return engine.equals(USUAL_ENGINE)
         && Files.exists(Path.of(SocketPaths.MOVED))

@@ -13,7 +13,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** This host during a migration, and the steps that every host takes. */
+/** This host during a migration from Docker Swarm to Skep, with the steps that all hosts share. */
 record MovingHost(
     ApiClient engine,
     EngineMembership docker,
@@ -27,7 +27,7 @@ record MovingHost(
     return new SavedSwarmFile(Path.of(host.file()), folder.key());
   }
 
-  /** Returns the steps of a move; fails if there are none, as the host is on its way back. */
+  /** Returns the steps. Fails if there are none: the host is then returning to Docker Swarm. */
   static <S> List<S> forward(List<S> steps) {
     if (steps.isEmpty()) {
       throw new CommandFailed(
@@ -36,7 +36,7 @@ record MovingHost(
     return steps;
   }
 
-  /** Returns what only this host can tell against its move, each with a remedy. */
+  /** Returns the local problems that block this host's migration, each with a remedy. */
   List<String> refusals() {
     String filter = UrlText.encode("{\"label\":[\"" + PlainContainers.TASK + "\"]}");
     return Stream.concat(
@@ -49,7 +49,7 @@ record MovingHost(
         .toList();
   }
 
-  /** A container goes on with an image that has lost its name, and with a path that is gone. */
+  /** Finds why a task could not restart: its image tag was moved, or a bind source is gone. */
   private Stream<String> againstRestart(JsonNode container) {
     String service = container.path("Labels").path("com.docker.swarm.service.name").asText();
     Stream<String> paths =
@@ -63,7 +63,7 @@ record MovingHost(
                 path ->
                     "service %s mounts %s, which this host no longer has; create it again"
                         .formatted(service, path));
-    // The list shows the ID in place of a name that leads elsewhere.
+    // The container list shows the image ID if the tag no longer points to that image.
     String id = container.path("ImageID").asText();
     String name =
         container.path("Image").asText().equals(id)
@@ -81,7 +81,7 @@ record MovingHost(
                     .formatted(service, name, id)));
   }
 
-  /** Fails now on what would fail later, while the services are down. */
+  /** Checks in advance for anything that would otherwise fail while the services are down. */
   void check() throws IOException {
     List<String> refusals = refusals();
     if (!refusals.isEmpty()) {
@@ -98,7 +98,7 @@ record MovingHost(
     directory.dropLinks();
   }
 
-  /** Notes the networks of plain containers, which are gone once the engine has left. */
+  /** Records the stage, and the networks of non-task containers, which leaving disconnects. */
   HostRecord recordLeaving(HostRecord host) throws IOException {
     return folder.write(host.with(new PlainContainers(engine).attachments()).at(Stage.LEAVING));
   }
@@ -120,7 +120,7 @@ record MovingHost(
     }
   }
 
-  /** Connects plain containers to the networks of the swarm with this API. */
+  /** Reconnects non-task containers to their networks, through Skep's or the engine's API. */
   HostRecord attach(ApiClient api, HostRecord host) throws IOException {
     if (host.attachments().isEmpty()) {
       return host;
@@ -132,7 +132,7 @@ record MovingHost(
     return folder.write(host.with(List.of()));
   }
 
-  /** Ends the move of this host. */
+  /** Completes this host's migration: reconnects containers, switches context, cleans up. */
   void settleIn(HostRecord host) throws IOException {
     new PlainContainers(skep.api()).attach(host.attachments());
     context.useSkep();

@@ -21,22 +21,18 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * The containers of a host that are no tasks. They keep running through a migration, but lose the
- * swarm's networks when their host leaves.
+ * The containers of a host that are not swarm tasks. They keep running through a migration from
+ * Docker Swarm, but must be reconnected to the swarm's networks after their host leaves.
  *
- * @param api the engine, or Skep to connect containers to its networks
+ * @param api the engine's API, or Skep's to connect containers to Skep's networks
  */
 record PlainContainers(ApiClient api) {
   static final String TASK = "com.docker.swarm.task.id";
   private static final String NETWORKS = "/NetworkSettings/Networks";
 
-  /**
-   * A container in a network of the swarm.
-   *
-   * @param endpoint its aliases, fixed addresses and options there
-   */
+  /** A container's link to a swarm network; the endpoint has aliases, addresses and options. */
   record Attachment(String container, String name, String network, JsonNode endpoint) {
-    /** Returns the endpoint as its user asked for it; none if Skep has added it. */
+    /** Returns the endpoint as the user requested it; empty for one that Skep added itself. */
     Optional<ObjectNode> wanted() {
       ObjectNode wanted = endpoint.deepCopy();
       if (wanted.get("DriverOpts") instanceof ObjectNode options
@@ -58,7 +54,7 @@ record PlainContainers(ApiClient api) {
     return container.at("/Names/0").asText().replaceFirst("^/", "");
   }
 
-  /** Returns a warning about those that will see an engine without a swarm, if there are any. */
+  /** Returns a warning if containers mount the engine's socket, which will show no swarm. */
   Stream<String> loneEngineWarning() {
     String names =
         all()
@@ -82,7 +78,7 @@ record PlainContainers(ApiClient api) {
                 + names);
   }
 
-  /** Asks the engine, which answers also while its swarm has no leader. */
+  /** Lists the connections to swarm networks. The engine answers even without a leader. */
   List<Attachment> attachments() {
     Set<String> local = new HashSet<>();
     Map<String, String> swarmNames = new HashMap<>();
@@ -117,10 +113,7 @@ record PlainContainers(ApiClient api) {
     return api.get("/containers/" + container + "/json");
   }
 
-  /**
-   * A running container is connected only if it has an endpoint, because the engine also lists a
-   * network to which it has failed to connect the container.
-   */
+  /** A running container must have an endpoint: the engine also lists failed connections. */
   static boolean isConnected(JsonNode container, String network) {
     JsonNode entry = container.at(NETWORKS).path(network);
     return container.at("/State/Status").asText().matches("running|paused")
@@ -128,7 +121,7 @@ record PlainContainers(ApiClient api) {
         : !entry.isMissingNode();
   }
 
-  /** Takes stopped containers out of their networks, as leaving does only for those that run. */
+  /** Disconnects stopped containers, because leaving the swarm disconnects only running ones. */
   void detachStopped(List<Attachment> attachments) {
     for (Attachment each : attachments) {
       JsonNode container = inspect(each.container());
@@ -136,13 +129,13 @@ record PlainContainers(ApiClient api) {
         try {
           api.post(path(each, "disconnect"), request(each).put("Force", true));
         } catch (CommandFailed expected) {
-          // The engine does not know the network, and finds the new one by its name.
+          // Harmless: the engine does not know the old network, and will find the new one by name.
         }
       }
     }
   }
 
-  /** Connects the containers again, and returns what is still lacking. */
+  /** Reconnects the containers, and describes each connection that failed. */
   List<String> attach(List<Attachment> attachments) {
     Set<String> present = all().map(it -> it.path("Id").asText()).collect(Collectors.toSet());
     List<String> lacking = new ArrayList<>();
@@ -161,10 +154,7 @@ record PlainContainers(ApiClient api) {
     return lacking;
   }
 
-  /**
-   * Starts those that a reboot in mid-move has kept from their network, and names the ones that
-   * still fail.
-   */
+  /** Starts containers that failed for lack of their network after a reboot; returns errors. */
   List<String> revive(List<Attachment> attachments) {
     List<String> failures = new ArrayList<>();
     for (String id : attachments.stream().map(Attachment::container).distinct().toList()) {
@@ -187,7 +177,10 @@ record PlainContainers(ApiClient api) {
     return failures;
   }
 
-  /** The engine shows a chosen address like a fixed one, and a task may have got it meanwhile. */
+  /**
+   * Connects a container, and retries without its old address if that is taken. The engine shows an
+   * assigned address like a static one, and a task may have received it in the meantime.
+   */
   private void connect(Attachment attachment, ObjectNode endpoint) {
     String path = path(attachment, "connect");
     try {

@@ -9,7 +9,7 @@ import io.skep.migration.MigrationPlan;
 import io.skep.model.json.PlainJson;
 import java.io.PrintWriter;
 
-/** The plan of a migration as JSON, with what only this host can tell, and as text. */
+/** The plan of a migration from Docker Swarm, including this host's own checks, as JSON or text. */
 record PlanReport(ObjectNode json) {
 
   static PlanReport of(SavedSwarm saved, MovingHost host) {

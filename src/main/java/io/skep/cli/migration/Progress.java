@@ -8,11 +8,11 @@ import java.util.Collection;
 import java.util.Optional;
 import java.util.function.Supplier;
 
-/** Says what a step of a migration does, and waits for conditions. */
+/** Prints the progress of a migration command, and polls for conditions. */
 record Progress(PrintWriter out) {
   static final Duration NO_LIMIT = ChronoUnit.YEARS.getDuration();
 
-  /** A wait that ends sooner is not worth a line. */
+  /** A shorter wait prints no "Waiting for" line. */
   private static final Duration QUIET = Duration.ofSeconds(2);
 
   private static final Duration SHORTEST_PAUSE = Duration.ofMillis(100);
@@ -24,10 +24,10 @@ record Progress(PrintWriter out) {
   }
 
   /**
-   * Waits until nothing is lacking, and says what is whenever that changes. A failed call counts as
-   * a lack, since daemons and leaders come and go during a migration.
+   * Polls until the supplier reports nothing pending, and prints its report whenever that changes.
+   * A failed call is retried, because daemons and leaders come and go during a migration.
    *
-   * @return what is still lacking after the limit; empty if nothing is
+   * @return what is still pending at the timeout; empty on success
    */
   Optional<String> await(Duration limit, Supplier<? extends Collection<String>> lacking) {
     long began = System.nanoTime();
@@ -52,7 +52,7 @@ record Progress(PrintWriter out) {
     }
   }
 
-  /** The same, but fails after the limit. */
+  /** Like {@link #await}, but fails at the timeout. */
   void require(Duration limit, Supplier<? extends Collection<String>> lacking) {
     Optional<String> left = await(limit, lacking);
     if (left.isPresent()) {

@@ -15,14 +15,15 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * All that the move of a whole swarm needs. It is stored as JSON, so fields may only be added.
+ * A snapshot of a Docker Swarm, with everything needed to migrate it to Skep and back. It is stored
+ * as JSON, so fields may only be added.
  *
  * @param settings as {@code GET /swarm} shows them, without the join tokens
- * @param manager the id of the node that moves first
- * @param secrets the values that are known, by the names of their secrets
- * @param sharedPaths see {@link ImportScope.WholeSwarm}
- * @param identity that of the new swarm, with its keys; null once the move is finished
- * @param doubts see {@link ReturnHosts#doubts}; empty until the way back begins
+ * @param manager the ID of the manager that made the plan and migrates first
+ * @param secrets the known secret values, by secret name
+ * @param sharedPaths the mount points of file systems that all hosts are assumed to share
+ * @param identity the new swarm's CA and join tokens; null once the migration is finished
+ * @param doubts by slot name, why {@code skep migrate back} cannot tell where the slot's data is
  */
 record SavedSwarm(
     JsonNode settings,
@@ -36,78 +37,66 @@ record SavedSwarm(
     doubts = Immutable.sortedOrEmpty(doubts); // A file of release 0.4 lacks the field.
   }
 
-  /**
-   * The value of a secret, in Base64.
-   *
-   * @param id that of the secret, as another may get its name
-   */
+  /** A secret's Base64 value, with its ID to detect a secret re-created under the same name. */
   record SecretValue(String id, String data) {
-    /** Leaves out the value. */
+    /** Omits the value, so that it cannot reach a log. */
     @Override
     public String toString() {
       return "<value of secret " + id + ">";
     }
   }
 
-  /** Returns the swarm's id. */
   String id() {
     return settings.path("ID").asText();
   }
 
-  /** Returns the values in Base64, by the names of their secrets. */
+  /** Returns the Base64 values by secret name. */
   SortedMap<String, String> secretValues() {
     SortedMap<String, String> values = new TreeMap<>();
     secrets.forEach((name, value) -> values.put(name, value.data()));
     return values;
   }
 
-  /** Returns the scope of its import. */
   ImportScope.WholeSwarm scope() {
     return new ImportScope.WholeSwarm(sharedPaths);
   }
 
-  /** Returns the plan of its move. */
   MigrationPlan plan() {
     return MigrationPlan.of(inventory, secrets.keySet(), scope());
   }
 
-  /** Returns the node that moves first. */
   Inventory.Node firstNode() {
     return inventory.node(manager).orElseThrow();
   }
 
-  /** Returns the token with which a node's host joins the new swarm. */
   String token(Inventory.Node node) {
     return Objects.requireNonNull(identity)
         .path(node.manages() ? "ManagerToken" : "WorkerToken")
         .asText();
   }
 
-  /** Returns the same swarm with other objects. */
   SavedSwarm with(Inventory other) {
     return new SavedSwarm(settings, manager, other, secrets, sharedPaths, identity, doubts);
   }
 
-  /** Returns the same swarm with the hosts on which its slots start on the way back. */
+  /** Returns a copy with the hosts on which the slots must restart in Docker Swarm. */
   SavedSwarm with(ReturnHosts hosts) {
     Inventory placed = inventory.withServices(hosts.services());
     return new SavedSwarm(
         settings, manager, placed, secrets, sharedPaths, identity, hosts.doubts());
   }
 
-  /** Returns the same swarm with only these services, and without secrets. */
   SavedSwarm only(Set<String> names) {
     SortedMap<String, Inventory.Service> services = new TreeMap<>(inventory.services());
     services.keySet().retainAll(names);
     return with(inventory.withServices(services)).withoutSecrets();
   }
 
-  /** Returns the same swarm without keys and values of secrets. */
   SavedSwarm withoutSecrets() {
     return new SavedSwarm(settings, manager, inventory, Map.of(), sharedPaths, null, doubts);
   }
 
-  /** Leaves out the secrets. */
+  /** Omits the secrets, so that they cannot reach a log. */
   @Override
   public String toString() {
     return "<saved swarm " + id() + ">";

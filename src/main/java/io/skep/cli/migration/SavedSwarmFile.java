@@ -24,9 +24,9 @@ import java.util.List;
 import javax.crypto.spec.SecretKeySpec;
 
 /**
- * A {@link SavedSwarm} as JSON in a file that is encrypted with age.
+ * Stores a {@link SavedSwarm} as JSON in a file that is encrypted with the age format.
  *
- * @param key the file with its secret key, which the first write creates
+ * @param key the file with the secret key, which the first write creates
  */
 record SavedSwarmFile(Path file, Path key) {
   private static final String VERSION_FIELD = "skepMigration";
@@ -56,7 +56,7 @@ record SavedSwarmFile(Path file, Path key) {
     }
   }
 
-  /** Replaces the file; it is on the disk when this returns. */
+  /** Replaces the file atomically and durably. */
   void write(SavedSwarm swarm) {
     ObjectNode json = ((ObjectNode) SpecJson.tree(swarm)).put(VERSION_FIELD, VERSION);
     try (AtomicFile next = AtomicFile.openForUser(file)) {

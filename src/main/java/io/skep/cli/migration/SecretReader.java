@@ -28,21 +28,21 @@ import java.util.stream.Gatherers;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Gets the values of secrets, which Docker's API does not return. A service on this manager mounts
- * them for a few seconds, and they are read by {@code exec}, so that they reach no log.
+ * Reads the values of Docker Swarm's secrets, which its API does not return. A temporary service on
+ * this manager mounts them, and they are read by {@code exec} so that they reach no log.
  *
- * @param node the id of this manager
+ * @param node the ID of this manager
  */
 record SecretReader(ApiClient engine, String node, Progress progress) {
   static final String SERVICE = "skep-secret-reader";
 
-  /** With the largest secrets, more would not fit into one message to the node. */
+  /** Secrets per service. More of the largest size would not fit in one message to the node. */
   private static final int AT_ONCE = 50;
 
   private static final Duration LIMIT = Duration.ofSeconds(60);
   private static final int FRAME_HEADER = 8;
 
-  /** Returns in Base64 the files in a directory that are named like these secrets. */
+  /** Reads the files in the directory that are named after these secrets, as Base64. */
   static Map<String, String> fromFiles(@Nullable Path folder, Collection<String> names) {
     Map<String, String> values = new TreeMap<>();
     if (folder == null) {
@@ -51,7 +51,7 @@ record SecretReader(ApiClient engine, String node, Progress progress) {
     for (String name : names) {
       Path file = folder.resolve(name);
       if (!name.contains("/") && Files.isRegularFile(file)) {
-        // One byte too many is enough for the swarm to refuse it.
+        // Read one byte over the limit, so that an oversized secret is rejected, not truncated.
         try (InputStream in = Files.newInputStream(file)) {
           values.put(name, base64(in.readNBytes(PayloadSpecs.SECRET_LIMIT + 1)));
         } catch (IOException e) {
@@ -62,7 +62,7 @@ record SecretReader(ApiClient engine, String node, Progress progress) {
     return values;
   }
 
-  /** Returns the values in Base64, given the id of each secret by its name. */
+  /** Returns the Base64 values by secret name, given the secret IDs by name. */
   Map<String, String> read(Map<String, String> ids) {
     Map<String, String> values = new TreeMap<>();
     for (List<String> names :
@@ -78,7 +78,7 @@ record SecretReader(ApiClient engine, String node, Progress progress) {
     return values;
   }
 
-  /** Removes the service and its image, also after a command that was interrupted. */
+  /** Removes the service and its image, including leftovers of an interrupted command. */
   void removeService() {
     for (JsonNode service : engine.get("/services?filters=" + filter("name", SERVICE))) {
       if (service.at("/Spec/Labels").has(HostPrograms.LABEL)) {

@@ -9,7 +9,7 @@ import io.skep.migration.ImportPlan;
 import java.time.Duration;
 import java.util.List;
 
-/** Has this host's daemon create the new swarm, join it or leave it. */
+/** Makes this host's Skep daemon create, join or leave the new swarm during a migration. */
 record SkepMembership(ApiClient api, Progress progress) {
   private static final Duration LIMIT = Duration.ofMinutes(5);
 
@@ -44,11 +44,7 @@ record SkepMembership(ApiClient api, Progress progress) {
     }
   }
 
-  /**
-   * Creates the swarm with the identity and the settings of the saved one, unless it exists.
-   *
-   * @param addresses those of this node
-   */
+  /** Creates the swarm with the saved identity and settings, unless it already exists. */
   void create(SavedSwarm saved, ObjectNode addresses) {
     if (!isInSwarm()) {
       api.post("/swarm/init", addresses.setAll(settings(saved)));
@@ -61,7 +57,6 @@ record SkepMembership(ApiClient api, Progress progress) {
     }
   }
 
-  /** Turns autolock on, and returns the key. */
   String lock() {
     Updates.spec(
         api, "/swarm", it -> it.withObject("/EncryptionConfig").put("AutoLockManagers", true));
@@ -69,8 +64,8 @@ record SkepMembership(ApiClient api, Progress progress) {
   }
 
   /**
-   * The root CA is new, so an external one cannot sign for it. Autolock waits until its key can be
-   * shown, as a reboot before that would lock everybody out.
+   * Returns the init request. It omits an external CA, which cannot sign for the new root CA, and
+   * autolock, because a reboot before the unlock key is printed would lock everybody out.
    */
   static ObjectNode settings(SavedSwarm saved) {
     ObjectNode request = saved.settings().deepCopy();
@@ -81,7 +76,7 @@ record SkepMembership(ApiClient api, Progress progress) {
     return request.set("SkepIdentity", saved.identity());
   }
 
-  /** Joins, unless the daemon has or still tries to. */
+  /** Joins the swarm and waits until the node is active. Safe to repeat. */
   void join(String manager, String token, ObjectNode addresses) {
     addresses.put("JoinToken", token).put("Availability", ImportPlan.JOINING);
     addresses.putArray("RemoteAddrs").add(manager);
@@ -98,7 +93,7 @@ record SkepMembership(ApiClient api, Progress progress) {
         });
   }
 
-  /** Leaves. The daemon stops the tasks first, and keeps the swarm's history on its disk. */
+  /** Leaves the swarm. The daemon stops the tasks first, and keeps the history on disk. */
   void leave() {
     progress.require(
         LIMIT,

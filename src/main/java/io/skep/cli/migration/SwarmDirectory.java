@@ -16,11 +16,11 @@ import java.nio.file.StandardCopyOption;
 import java.util.List;
 
 /**
- * The directory {@code swarm} of the engine, which leaving Docker Swarm deletes. Hard links keep
- * its files, and with them the last entries of the Raft log, which a copy could miss.
+ * Backs up and restores the engine's {@code swarm} directory, which leaving Docker Swarm deletes.
+ * The backup uses hard links, because a copy could miss the last entries of the Raft log.
  *
  * @param root the engine's data directory
- * @param kept where the directory stays once the host has moved
+ * @param kept where the backup is stored once the host has migrated
  */
 record SwarmDirectory(Path root, Path kept) {
   private static final String OPTIONS = "docker-state.json";
@@ -34,7 +34,7 @@ record SwarmDirectory(Path root, Path kept) {
     return root.resolve("swarm.skep");
   }
 
-  /** Returns the kept directory, or else the engine's own. */
+  /** Returns the backup if there is one, or else the live directory. */
   private Path saved() {
     if (Files.exists(kept)) {
       return kept;
@@ -46,7 +46,7 @@ record SwarmDirectory(Path root, Path kept) {
     return Files.exists(swarm.resolve(OPTIONS)) && Files.exists(swarm.resolve(CERTIFICATE));
   }
 
-  /** Fails unless the engine is in Docker Swarm, or can return to it. */
+  /** Fails unless the backup or the live directory holds complete swarm state. */
   void requireWhole() {
     if (!isWhole(saved()) && !isWhole(live())) {
       throw new CommandFailed(
@@ -55,29 +55,27 @@ record SwarmDirectory(Path root, Path kept) {
     }
   }
 
-  /** Returns the engine's node. The engine itself does not tell while it reaches no manager. */
+  /** Reads the node's identity from its certificate; the engine omits it without a manager. */
   Identity node() throws IOException {
     Path file = saved().resolve(CERTIFICATE);
     return Identity.of(Pem.first(Files.readString(file)))
         .orElseThrow(() -> new IOException(file + " names no node"));
   }
 
-  /** Returns the root certificate of its swarm. */
   String rootCertificate() throws IOException {
     return Files.readString(saved().resolve("certificates/swarm-root-ca.crt"));
   }
 
-  /** Returns the addresses of the managers that it knew last. */
+  /** Returns the manager addresses that the engine last knew. */
   List<String> managers() throws IOException {
     return json("state.json").findValuesAsText("addr");
   }
 
-  /** Whether its key needs the unlock key. */
+  /** Whether the node's TLS key is encrypted by autolock. */
   boolean isLocked() throws IOException {
     return Files.readString(saved().resolve("certificates/swarm-node.key")).contains("ENCRYPTED");
   }
 
-  /** Returns the addresses with which it was in Docker Swarm, as fields of a request. */
   ObjectNode addresses() throws IOException {
     return ((ObjectNode) json(OPTIONS)).retain("ListenAddr", "AdvertiseAddr", "DataPathAddr");
   }
@@ -86,7 +84,7 @@ record SwarmDirectory(Path root, Path kept) {
     return PlainJson.MAPPER.readTree(saved().resolve(file).toFile());
   }
 
-  /** Links the engine's files. Earlier links stay if the engine is already deleting them. */
+  /** Hard-links the live files. An earlier backup stays if the engine is already deleting them. */
   void keep() throws IOException {
     Path next = root.resolve("swarm.skep.new");
     Directories.delete(next);
@@ -112,7 +110,7 @@ record SwarmDirectory(Path root, Path kept) {
     }
   }
 
-  /** The directory may be a file system of its own. All tasks have ended, so its log is at rest. */
+  /** Copies if the directory is a separate file system. Safe, as all tasks have stopped. */
   private static void linkOrCopy(Path link, Path file) throws IOException {
     if (Files.getAttribute(file, "unix:dev")
         .equals(Files.getAttribute(Directories.parent(link), "unix:dev"))) {
@@ -122,7 +120,7 @@ record SwarmDirectory(Path root, Path kept) {
     }
   }
 
-  /** Moves the links to where the daemon can delete them. That may take a copy. */
+  /** Moves the backup to where the Skep daemon can delete it; copies across file systems. */
   void putAway() throws IOException {
     if (Files.exists(linked()) && !Files.exists(kept)) {
       try {
@@ -141,7 +139,7 @@ record SwarmDirectory(Path root, Path kept) {
     Directories.delete(linked());
   }
 
-  /** Gives the engine a copy, as it deletes the directory if it cannot resume. */
+  /** Restores by copying, because the engine deletes its directory if it cannot resume. */
   void restore() throws IOException {
     if (!isWhole(live())) {
       copy(saved(), live());
@@ -158,7 +156,7 @@ record SwarmDirectory(Path root, Path kept) {
         Directories.sync(copy);
       }
     }
-    // Last, as an engine that starts takes this file as the sign of a swarm.
+    // Written last, because a starting engine takes this file as the sign of a swarm.
     AtomicFile.replace(to.resolve(OPTIONS), Files.readAllBytes(options), AtomicFile.PRIVATE);
   }
 }

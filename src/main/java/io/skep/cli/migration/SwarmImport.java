@@ -32,10 +32,10 @@ import java.util.Optional;
 import java.util.function.Predicate;
 
 /**
- * Makes the calls for an {@link ImportPlan}.
+ * Copies the objects of a Docker Swarm into Skep, by making the API calls of an import plan.
  *
- * @param secrets the values of secrets by their names, in Base64
- * @param logins the value of {@code X-Registry-Auth} for some images
+ * @param secrets the Base64 values by secret name
+ * @param logins the {@code X-Registry-Auth} header by image, where there is one
  */
 record SwarmImport(
     Inventory source,
@@ -44,12 +44,12 @@ record SwarmImport(
     ApiClient target,
     Map<String, String> logins) {
 
-  /** Returns a row for each step of the plan, and carries the steps out if it is for real. */
+  /** Returns a row for each step of the plan; executes the steps only if {@code apply}. */
   ArrayNode run(boolean forReal) {
     return run(_ -> forReal);
   }
 
-  /** The same, but carries out only the chosen steps. */
+  /** Returns a row for each step of the plan, and executes only the selected steps. */
   ArrayNode run(Predicate<ImportStep> chosen) {
     ImportPlan plan =
         new ImportPlan(source, SwarmReader.target(target, source), secrets.keySet(), scope);
@@ -79,7 +79,7 @@ record SwarmImport(
                 : step.note());
   }
 
-  /** Without an answer, as for a user who may not ask, the slots concerned wait. */
+  /** Asks the nodes who has these volumes and paths. On failure, the affected tasks wait. */
   private FoundData find(List<String> sources) {
     if (sources.isEmpty()) {
       return FoundData.NOTHING;

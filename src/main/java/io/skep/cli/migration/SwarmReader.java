@@ -34,11 +34,11 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 
-/** Reads the objects of a swarm, Docker's or Skep's. */
+/** Reads the objects of a Docker Swarm or a Skep swarm through the API, for migration or export. */
 final class SwarmReader {
   private SwarmReader() {}
 
-  /** Returns what an export needs, as the API shows it. */
+  /** Returns the raw API objects that a Compose export needs. */
   static SwarmObjects objects(ApiClient api) {
     SortedMap<String, JsonNode> services = byName(api.get("/services"), "/Spec/Name");
     SortedMap<String, JsonNode> networks =
@@ -83,14 +83,14 @@ final class SwarmReader {
     return volumes;
   }
 
-  /** Swarm lets a secret be removed although a volume needs it. */
+  /** Falls back to the ID, because Swarm lets a secret be removed while a volume needs it. */
   private static String secretName(ApiClient api, String id) {
     return api.get("/secrets?filters=" + UrlText.encode("{\"id\":[\"" + id + "\"]}"))
         .at("/0/Spec/Name")
         .asText(id);
   }
 
-  /** Returns the swarm that is copied, without what a migration has added to it. */
+  /** Reads the source of an import, without the migration's temporary service and networks. */
   static Inventory source(ApiClient api) {
     Rollouts rollouts = new Rollouts(api.get("/services"));
     Inventory all = inventory(api, true, tasks(api, rollouts::add));
@@ -100,7 +100,6 @@ final class SwarmReader {
     return all;
   }
 
-  /** Returns only the services, their tasks and the nodes. */
   static Inventory slots(ApiClient api) {
     Map<String, List<Inventory.Task>> tasks = tasks(api);
     return new Inventory(
@@ -113,9 +112,10 @@ final class SwarmReader {
         new TreeMap<>());
   }
 
-  /** Returns where Skep has its slots and their volumes. */
+  /** Reads the hosts of Skep's tasks and volumes, for the return to Docker Swarm. */
   static ReturnHosts.Skep data(ApiClient skep) {
-    Set<String> moving = moving(skep); // First, so that no move can end unseen after the records.
+    // Read first, so that no volume move can finish unnoticed in between.
+    Set<String> moving = moving(skep);
     List<ListedVolume> volumes =
         skep.get("/skep/v1/data")
             .path("volumes")
@@ -135,11 +135,11 @@ final class SwarmReader {
           .map(JsonNode::asText)
           .collect(Collectors.toSet());
     } catch (CommandFailed _) {
-      return Set.of(); // Only a leader lists moves, and without a leader no move goes on.
+      return Set.of(); // Only a leader lists volume moves, and without a leader none proceeds.
     }
   }
 
-  /** Returns the swarm that is copied to. Listing volumes takes another right. */
+  /** Reads the target of an import. Skips volumes if it can, as they need another permission. */
   static Inventory target(ApiClient api, Inventory source) {
     return inventory(api, !source.volumes().isEmpty(), Map.of());
   }
@@ -178,7 +178,7 @@ final class SwarmReader {
             .toList());
   }
 
-  /** Returns the tasks of each service by its id, the newest first. */
+  /** Returns the tasks by service ID, newest first. */
   static Map<String, List<Inventory.Task>> tasks(ApiClient api) {
     return tasks(api, _ -> {});
   }

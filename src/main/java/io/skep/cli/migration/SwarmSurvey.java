@@ -25,7 +25,7 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
-/** Reads all of a Docker Swarm on one of its managers, and has the options for its secrets. */
+/** Captures a Docker Swarm on a manager for a migration; holds the options for reading secrets. */
 final class SwarmSurvey {
   @Option(
       names = "--read-secrets",
@@ -40,9 +40,10 @@ final class SwarmSurvey {
   @Nullable Path secretFiles;
 
   /**
-   * Returns the swarm as it is now.
+   * Returns the swarm's current state.
    *
-   * @param earlier gives its identity, with which hosts may be waiting, and its secrets' values
+   * @param earlier an earlier capture, whose secret values and join tokens are reused, because
+   *     other hosts may already be waiting with those tokens
    */
   SavedSwarm read(MovingHost host, Optional<SavedSwarm> earlier) throws IOException {
     JsonNode membership = host.docker().info();
@@ -80,7 +81,7 @@ final class SwarmSurvey {
     for (JsonNode secret : host.engine().get("/secrets")) {
       JsonNode spec = secret.path("Spec");
       ids.put(spec.path("Name").asText(), secret.path("ID").asText());
-      // A task sees only what a template becomes, and a driver keeps its values itself.
+      // Not readable: a templated secret (a task sees only its expansion), or one with a driver.
       if (spec.at("/Templating/Name").asText().isEmpty()
           && spec.at("/Driver/Name").asText().isEmpty()) {
         readable.put(spec.path("Name").asText(), secret.path("ID").asText());

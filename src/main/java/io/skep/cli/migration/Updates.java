@@ -6,13 +6,13 @@ import io.skep.cli.client.ApiClient;
 import io.skep.cli.client.CommandFailed;
 import java.util.function.Consumer;
 
-/** Changes the spec of a node or a service, in Docker Swarm or in Skep. */
+/** Updates the spec of a node, service or swarm through the API of Docker Swarm or Skep. */
 final class Updates {
   private static final int ATTEMPTS = 10;
 
   private Updates() {}
 
-  /** Reads, changes and writes a spec; again if the object has changed in between. */
+  /** Reads, modifies and writes a spec, and retries on a version conflict. */
   static void spec(ApiClient api, String path, Consumer<ObjectNode> change) {
     for (int attempt = 1; ; attempt++) {
       JsonNode object = api.get(path);

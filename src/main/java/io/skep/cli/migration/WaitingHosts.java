@@ -19,22 +19,22 @@ import java.util.concurrent.FutureTask;
 import java.util.function.Predicate;
 
 /**
- * Tells the first manager which hosts are ready to move, before anything stops. A worker cannot
- * write to Docker Swarm, and firewalls allow no other way. But it can attach a container to a
- * network, which the manager sees. The container ends after seconds unless it is started again, so
- * a command that has been killed does not count. The network is named after the token, the address
- * and the role, so neither does a command that could not join.
+ * Lets the hosts tell the manager that leads a migration that they are ready, before any task
+ * stops. A worker cannot write to Docker Swarm, and firewalls allow no other channel, so it signals
+ * by attaching a container to an overlay network, which the manager sees.
  *
- * <p>The manager answers by networks that are not attachable: the engine's refusal tells whether
- * one exists.
+ * <p>The container exits after seconds unless restarted, so a killed command stops signalling. The
+ * network's name is a hash of token, address and role, so a command that could not join does not
+ * count. The manager replies by creating non-attachable networks: a host detects them from the
+ * error when it tries to attach.
  */
 record WaitingHosts(ApiClient engine) {
   private static final String PREFIX = "skep-migration-";
 
-  /** Exists only while the networks of all expected commands do. */
+  /** Exists while the manager waits, and only when all the hosts' signal networks exist. */
   private static final String WAITING = PREFIX + "0".repeat(12);
 
-  /** Ends the signals. Docker Swarm may never release an attachment that it has stopped with. */
+  /** Tells hosts to detach: Docker Swarm may never release an attachment open at its shutdown. */
   private static final String ENOUGH = PREFIX + "f".repeat(12);
 
   private static final Duration SIGNAL = Duration.ofSeconds(10);
@@ -47,7 +47,7 @@ record WaitingHosts(ApiClient engine) {
     return PREFIX + JoinToken.fingerprint(token + manager + manages).substring(0, 12);
   }
 
-  /** On the first manager: waits until all these nodes have signalled. */
+  /** On the leading manager: waits until all these nodes are signalling. */
   void await(SavedSwarm saved, List<Inventory.Node> nodes, Progress progress) {
     ControlPort manager = ControlPort.at(saved.firstNode().manager());
     remove(ENOUGH::equals);
@@ -83,7 +83,7 @@ record WaitingHosts(ApiClient engine) {
         });
   }
 
-  /** On the first manager: ends the signals, and removes the networks. */
+  /** On the leading manager: tells the hosts to stop signalling, and removes the networks. */
   void dismiss(Progress progress) {
     remove(WAITING::equals);
     String _ = network(ENOUGH, false);
@@ -101,7 +101,7 @@ record WaitingHosts(ApiClient engine) {
     remove(ENOUGH::equals);
   }
 
-  /** Returns the id of a network, which is created if need be. */
+  /** Returns the ID of a network, creating the network if needed. */
   private String network(String name, boolean attachable) {
     if (!networks().contains(name)) {
       engine.post(
@@ -116,7 +116,7 @@ record WaitingHosts(ApiClient engine) {
     return engine.get("/networks/" + name + "?scope=swarm").path("Id").asText();
   }
 
-  /** On the first manager: removes the networks that an interrupted command has left. */
+  /** On the leading manager: removes the networks that an interrupted command left behind. */
   void removeNetworks() {
     remove(WAITING::equals);
     remove(_ -> true);
@@ -138,8 +138,8 @@ record WaitingHosts(ApiClient engine) {
   }
 
   /**
-   * On another host: signals until the result is cancelled. That completes by itself if the manager
-   * waits, but not for this command.
+   * On any other host: signals until the future is cancelled. The future completes only if the
+   * manager is waiting but has no network for this token, address and role.
    */
   Future<?> signal(String token, ControlPort manager, boolean manages) {
     new HostPrograms(engine).remove();
@@ -180,12 +180,12 @@ record WaitingHosts(ApiClient engine) {
     return order(container, "start").contains("not manually attachable");
   }
 
-  /** Only the swarm's own word counts, not that of an engine which has lost its managers. */
+  /** Matches only the swarm's "not found", not that of an engine cut off from its managers. */
   private boolean lacksNetwork(String container) {
     return order(container, "start").contains("code = NotFound");
   }
 
-  /** Starts or stops a container; returns the engine's refusal, or nothing. */
+  /** Starts or stops a container; returns the engine's error message, or "" on success. */
   private String order(String container, String action) {
     try {
       engine.call(Method.POST, "/containers/" + container + "/" + action, "");

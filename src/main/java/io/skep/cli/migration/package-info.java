@@ -1,4 +1,4 @@
-/** Reads swarms, carries out the plan of an import, and saves Compose files. */
+/** Commands that migrate or import a Docker Swarm into Skep, and that export Compose files. */
 @NullMarked
 package io.skep.cli.migration;
 

@@ -12,25 +12,23 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 
-/** The course that {@code skep data move} shares with {@code skep drain --move-data}. */
+/**
+ * Plans, starts and follows a move of local volumes to another node, for {@code skep data move} and
+ * {@code skep drain --move-data}. A move has one "part" per group of slots that share volumes.
+ */
 public final class MoveCourse {
-  /** For how many answers a task may be unable to start on its new node. */
+  /** How many polls to wait, after the move has ended, for tasks to run on their new node. */
   private static final int PATIENCE = 240;
 
   private final ApiClient api;
   private final MoveText text;
 
-  /** Prints its words for people to this writer. */
   public MoveCourse(ApiClient api, PrintWriter out) {
     this.api = api;
     this.text = new MoveText(out);
   }
 
-  /**
-   * Prints and returns the plan.
-   *
-   * @param what the query, such as {@code node=n2}
-   */
+  /** Fetches and prints the plan for a query such as {@code node=n2}. */
   public JsonNode plan(String what, MoveOptions how) {
     JsonNode plan =
         api.get(
@@ -44,7 +42,6 @@ public final class MoveCourse {
     return plan;
   }
 
-  /** Returns the slots that a plan refuses; empty if there are none. */
   public static String refused(JsonNode plan) {
     return plan.path("parts")
         .valueStream()
@@ -53,7 +50,7 @@ public final class MoveCourse {
         .collect(Collectors.joining(", "));
   }
 
-  /** Starts a move from the plan's node, and returns its id. */
+  /** Starts a move from the plan's node, and returns its ID. */
   public String start(JsonNode plan, ObjectNode body, MoveOptions how) {
     body.put("leavePaths", how.leavePaths);
     if (!how.to.isEmpty()) {
@@ -67,7 +64,7 @@ public final class MoveCourse {
     return id;
   }
 
-  /** Returns the move that is under way from a node, and that ends with its drain. */
+  /** Returns the ID of the unfinished move from a node that will end by draining the node. */
   public Optional<String> draining(String node) {
     return api.get("/skep/v1/moves")
         .path("moves")
@@ -78,12 +75,12 @@ public final class MoveCourse {
         .findFirst();
   }
 
-  /** Returns a move by its id, or by a name for the newest one. */
+  /** Fetches a move by its ID, or the newest move of a service, slot or node by name. */
   public JsonNode get(String move) throws InterruptedException {
     return Polling.get(api, "/skep/v1/moves/" + UrlText.encode(move));
   }
 
-  /** Prints the progress until the move has ended and its tasks run again, and returns it. */
+  /** Prints progress until the move has ended and its tasks run; returns the final state. */
   public JsonNode follow(String name) throws InterruptedException {
     JsonNode move = get(name);
     for (int left = PATIENCE; !hasEnded(move) || (!notRunning(move).isEmpty() && left-- > 0); ) {
@@ -99,7 +96,7 @@ public final class MoveCourse {
     return move;
   }
 
-  /** A node that is away tidies up later, and nobody needs to wait for that. */
+  /** Cleanup that waits for an unreachable node counts as ended, since it happens later. */
   private static boolean hasEnded(JsonNode move) {
     return switch (move.path("phase").asText()) {
       case "done", "failed", "discarding" -> true;
@@ -115,7 +112,7 @@ public final class MoveCourse {
     return all;
   }
 
-  /** Fails unless all has moved, and runs. */
+  /** Fails unless all volumes have moved and their tasks run. */
   public static void requireSuccess(JsonNode move) {
     String problem = move.path("problem").asText();
     String stayed =

@@ -17,7 +17,6 @@ public final class MoveOptions {
           "move slots although bind mounts tie them to the host; the new one must have the paths")
   boolean leavePaths;
 
-  /** Whether any was given that says how data move. */
   public boolean areGiven() {
     return !to.isEmpty() || leavePaths;
   }

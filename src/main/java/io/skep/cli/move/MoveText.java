@@ -8,9 +8,8 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.stream.Collectors;
 
-/** Formats the plan and the progress of a move for people. */
+/** Prints a volume move's plan and progress. A "part" is a group of slots that move together. */
 final class MoveText {
-  /** Progress is printed in so many steps. */
   private static final int STEPS = 10;
 
   private final PrintWriter out;
@@ -48,7 +47,7 @@ final class MoveText {
     }
   }
 
-  /** Prints a line for each part that has got further since the last call. */
+  /** Prints a line for each part that has progressed since the last call. */
   void changes(JsonNode move) {
     JsonNode parts = move.path("parts");
     for (int i = 0; i <= move.path("part").asInt(); i++) {
@@ -74,7 +73,7 @@ final class MoveText {
         boolean copies = move.path("phase").asText().equals("copying");
         long step =
             STEPS * progress.path("bytes").asLong() / Math.max(1, progress.path("total").asLong());
-        // Later copies count from 0 again, although they send only what has changed.
+        // Keep the maximum, because each incremental copy pass counts from 0 again.
         long furthest = steps.merge(i, copies ? step : STEPS + 1, Math::max);
         once("part " + i, "step " + furthest, brief(part) + ": " + state(move));
       }
@@ -87,7 +86,7 @@ final class MoveText {
     }
   }
 
-  /** Says what is left to a node that does not get on. */
+  /** Prints a note if the source node has not yet renamed its old copy of the volume. */
   void end(JsonNode move) {
     if (move.path("phase").asText().equals("tidying")) {
       line(
@@ -128,7 +127,7 @@ final class MoveText {
     return part.path("slots").valueStream().map(JsonNode::asText).collect(Collectors.joining(", "));
   }
 
-  /** Prints the words unless the last ones for this subject were for the same state. */
+  /** Prints the message unless this subject was last printed with the same state. */
   void once(String subject, String state, String words) {
     if (!state.equals(shown.put(subject, state))) {
       line(words);

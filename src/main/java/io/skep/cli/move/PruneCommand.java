@@ -16,7 +16,7 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/** {@code skep data prune}. */
+/** {@code skep data prune}: deletes old copies of local volumes that tasks have left behind. */
 @Command(
     name = "prune",
     description = {

@@ -20,13 +20,13 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/** The commands of {@code skep data} that show what a service would lose, and then ask. */
+/** The {@code skep data} subcommands that resolve lost local volumes, after showing the effects. */
 final class RepairCommands {
   private static final Pattern SLOT = Pattern.compile("(.+)\\.(\\d{1,9})");
 
   private RepairCommands() {}
 
-  /** What the commands have in common. */
+  /** The options and the flow that the subcommands share. */
   static final class Repair {
     @Mixin private final ApiClientOptions options = new ApiClientOptions();
     @Mixin private final Consent consent = new Consent();
@@ -34,9 +34,7 @@ final class RepairCommands {
     @Spec(Spec.Target.MIXEE)
     private CommandSpec spec = CommandSpec.create();
 
-    /**
-     * Shows the plan of an action for a slot or a service, and carries it out if that is wanted.
-     */
+    /** Prints the effects of an action on a slot or service, and executes it if confirmed. */
     void run(String action, String slotOrService, @Nullable String to, String question) {
       ObjectNode body = PlainJson.MAPPER.createObjectNode();
       Matcher slot = SLOT.matcher(slotOrService);

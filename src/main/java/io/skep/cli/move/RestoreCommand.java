@@ -43,7 +43,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/** {@code skep data restore}. */
+/** {@code skep data restore}: restores a slot's local volumes from a backup, and restarts it. */
 @Command(
     name = "restore",
     description = {
@@ -137,10 +137,10 @@ final class RestoreCommand implements Callable<Integer> {
         : "This swarm has no record of a backup of these data.";
   }
 
-  /** A restore with the paths of its last step and of its plan, and the plan that was confirmed. */
+  /** A restore: the API paths to commit it and to fetch its plan, and the confirmed plan. */
   private record Target(String service, String path, String planPath, JsonNode plan) {}
 
-  /** Waits for the task that fills the volumes, and has the slot turn to them. */
+  /** Waits for the task that fills the new volumes, and switches the slot over to them. */
   private int finish(ApiClient api, Target target, String run) throws InterruptedException {
     String name = target.plan().path("slot").asText();
     consent.text().println("Restoring the volumes of " + name);
@@ -208,7 +208,7 @@ final class RestoreCommand implements Callable<Integer> {
     }
   }
 
-  /** The output only adds to the outcome, so a node that does not give it is no failure. */
+  /** Prints the task's last output. Best effort, because the outcome does not depend on it. */
   private void printOutput(ApiClient api, JsonNode task) {
     String path =
         "/containers/%s/logs?stdout=1&stderr=1&tail=%d"
@@ -228,7 +228,6 @@ final class RestoreCommand implements Callable<Integer> {
     }
   }
 
-  /** Returns the tasks of a slot that are meant to run. */
   private static List<JsonNode> tasks(ApiClient api, String service, String name)
       throws InterruptedException {
     ObjectNode filters = PlainJson.MAPPER.createObjectNode();
@@ -247,7 +246,7 @@ final class RestoreCommand implements Callable<Integer> {
         .collect(Collectors.toSet());
   }
 
-  /** Waits until a new task of the slot runs on the node, and returns the sentence that says so. */
+  /** Waits until a new task of the slot runs on the node; returns the message for the user. */
   private static String awaitStart(
       ApiClient api, String service, String name, Set<String> earlier, String node)
       throws InterruptedException {

@@ -19,7 +19,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/** {@code skep data volumes}. */
+/** {@code skep data volumes}: lists the local volumes of services, with their old copies. */
 @Command(
     name = "volumes",
     description =
@@ -90,7 +90,7 @@ final class VolumeList implements Runnable {
     return list.valueStream().map(text).distinct().collect(Collectors.joining(", "));
   }
 
-  /** Returns a copy with its node, and with its size or the reason why it has none. */
+  /** Describes a copy of a volume: its name, its node, and its size or else its state. */
   static String copy(JsonNode copy) {
     String state = copy.path("state").asText("unknown");
     return copy.path("name").asText()

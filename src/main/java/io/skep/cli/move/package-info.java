@@ -1,4 +1,4 @@
-/** The commands that move local volumes between nodes. */
+/** The {@code skep data} commands, which list, move, restore and repair local volumes. */
 @NullMarked
 package io.skep.cli.move;
 

@@ -12,7 +12,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Spec;
 
-/** {@code skep net check}: names what is broken between which nodes. */
+/** {@code skep net check}: tests the network between nodes, and lists the faults. */
 @Command(
     name = "check",
     description = {

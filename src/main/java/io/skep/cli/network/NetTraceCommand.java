@@ -13,7 +13,7 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/** {@code skep net trace}: follows a connection, and shows where it ends. */
+/** {@code skep net trace}: follows a connection hop by hop, and shows where it breaks. */
 @Command(
     name = "trace",
     description = {

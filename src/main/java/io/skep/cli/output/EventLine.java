@@ -2,7 +2,7 @@ package io.skep.cli.output;
 
 import com.fasterxml.jackson.databind.JsonNode;
 
-/** Formats an event of the log as one line, with column widths that fit most values. */
+/** Formats an event of the swarm's log as one line, with column widths that fit most values. */
 public final class EventLine {
   private EventLine() {}
 

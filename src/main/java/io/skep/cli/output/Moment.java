@@ -8,21 +8,21 @@ import java.time.format.DateTimeFormatter;
 import java.util.Locale;
 import java.util.regex.Pattern;
 
-/** Formats times for people: in the local time zone, to the second. */
+/** Formats the daemon's UTC timestamps for display: in the local time zone, to the second. */
 public final class Moment {
   private static final DateTimeFormatter WHOLE =
       DateTimeFormatter.ofPattern("yyyy-MM-dd HH:mm:ss", Locale.ROOT);
   private static final DateTimeFormatter OF_TODAY =
       DateTimeFormatter.ofPattern("HH:mm:ss", Locale.ROOT);
 
-  /** A time after a preposition, but not the argument of an option or of {@code skep at}. */
+  /** A timestamp after a preposition, except as the argument of an option or {@code skep at}. */
   private static final Pattern IN_SENTENCE =
       Pattern.compile(
           "(?<!skep)( (?:at|until|since|from|before) )(\\d{4}-\\d\\d-\\d\\dT[\\d:.]+Z)");
 
   private Moment() {}
 
-  /** Returns a sentence of the daemon, whose times are in UTC, with local times. */
+  /** Replaces the UTC timestamps in a message from the daemon with local times. */
   public static String inSentence(String sentence) {
     return inSentence(sentence, Instant.now(), ZoneId.systemDefault());
   }

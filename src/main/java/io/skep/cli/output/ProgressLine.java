@@ -3,7 +3,7 @@ package io.skep.cli.output;
 import java.io.PrintWriter;
 import java.util.Locale;
 
-/** Shows on a terminal how far some work is, in a line that is replaced and removed at the end. */
+/** A progress line that is redrawn in place and erased at the end. Shown only on a terminal. */
 public final class ProgressLine implements AutoCloseable {
   private static final long PAUSE_NANOS = 200_000_000;
   private static final String EMPTY = "\r\u001b[K";
@@ -12,23 +12,17 @@ public final class ProgressLine implements AutoCloseable {
   private final boolean isShown;
   private long last = System.nanoTime();
 
-  /** Creates a line that is shown only if the process runs on a terminal. */
   public ProgressLine(PrintWriter err) {
     this.err = Terminal.raw(err);
     this.isShown = Terminal.isAttached();
   }
 
-  /**
-   * Shows how many events are done, but not more than five times a second.
-   *
-   * @param done what was done with them
-   * @param all how many there are, at least 1
-   */
+  /** Shows progress such as "replayed 5 of 10 events". The total must be at least 1. */
   public void events(String done, long events, long all) {
     show("%s %,d of %,d events".formatted(done, events, all), (int) (100 * events / all));
   }
 
-  /** Shows the share that is done, but not more than five times a second. */
+  /** Shows a percentage, at most five times a second. */
   public void show(String what, int percent) {
     long now = System.nanoTime();
     if (isShown && now - last > PAUSE_NANOS) {
@@ -43,7 +37,6 @@ public final class ProgressLine implements AutoCloseable {
     clear();
   }
 
-  /** Removes the line, so that other text can follow. */
   public void clear() {
     if (isShown) {
       err.print(EMPTY);

@@ -3,17 +3,17 @@ package io.skep.cli.output;
 import io.skep.model.display.Masking;
 import picocli.CommandLine.Option;
 
-/** The option of all commands that print summaries, in which credentials are masked. */
+/** The {@code --reveal} option, for commands whose output masks credentials by default. */
 public final class RevealOption {
   @Option(names = "--reveal", description = "show values that look like credentials")
   boolean reveal;
 
-  /** Returns the path of a request with the parameter that asks for the same. */
+  /** Adds {@code reveal=true} to a request path if the option is set. */
   public String in(String path) {
     return reveal ? path + (path.contains("?") ? "&" : "?") + "reveal=true" : path;
   }
 
-  /** Returns how a command masks what it formats itself. */
+  /** Returns the masking for values that the command formats itself. */
   public Masking masking() {
     return Masking.unless(reveal);
   }

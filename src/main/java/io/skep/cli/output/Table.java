@@ -17,7 +17,7 @@ public final class Table {
     rows.add(List.of(titles));
   }
 
-  /** Returns a table with these fields of each object. */
+  /** Returns a table with a row for each JSON object, and a column for each field. */
   public static Table of(JsonNode objects, String... fields) {
     Table table =
         new Table(

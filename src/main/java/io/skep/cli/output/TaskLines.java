@@ -7,11 +7,11 @@ import java.time.Instant;
 import java.time.ZoneId;
 import java.util.List;
 
-/** Prints the last output of a task. Each line has a margin, so none can pass for Skep's. */
+/** Prints the last output of a task, with a margin so that it cannot pose as Skep's own output. */
 public final class TaskLines {
   private TaskLines() {}
 
-  /** Prints at most so many of a task's lines; returns whether these are all that are kept. */
+  /** Prints a task's last lines up to the limit; returns whether all stored lines fit. */
   public static boolean print(PrintWriter out, String indent, JsonNode task, int most) {
     List<String> lines =
         task.path("lines").valueStream().map(line -> line.path("text").asText()).toList();

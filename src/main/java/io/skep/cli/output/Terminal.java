@@ -16,12 +16,12 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.ParseResult;
 
 /**
- * The output of every command. Much of what commands print was written by other users, so nothing
- * passes that a terminal would act on.
+ * The writer for all command output. It escapes terminal control characters, because much of the
+ * output was written by other users.
  *
- * <p>{@code println} prints one line, and escapes any line feed in it; so does {@code printf} with
- * its arguments. {@code print} is for documents, such as YAML or a certificate, and keeps their
- * line feeds. With {@code --json} all methods keep them, as JSON has escaped those in its strings.
+ * <p>{@code println} also escapes line feeds, and so does {@code printf} in its arguments. {@code
+ * print} keeps them, for documents such as YAML. With {@code --json} all methods keep them, because
+ * JSON already escapes those in strings.
  */
 public final class Terminal extends PrintWriter {
   private static final int S_IFMT = 0170000;
@@ -37,7 +37,7 @@ public final class Terminal extends PrintWriter {
     this.isJson = isJson;
   }
 
-  /** Prints the help if it was asked for, and else runs the command with escaped output. */
+  /** Prints the help if requested, or else runs the command with escaped output. */
   public static int run(ParseResult parsed) {
     Integer helped = CommandLine.executeHelpRequest(parsed);
     if (helped != null) {
@@ -57,14 +57,14 @@ public final class Terminal extends PrintWriter {
     }
   }
 
-  /** Whether the process runs on a terminal. */
-  @SuppressWarnings("SystemConsoleNull") // JDK 25 has no console again if output is redirected.
+  /** Whether the process is attached to a terminal. */
+  @SuppressWarnings("SystemConsoleNull") // JDK 25 returns null if output is redirected.
   public static boolean isAttached() {
     Console console = System.console();
     return console != null && console.isTerminal();
   }
 
-  /** Whether output was lost, other than by a reader that has ended early, as {@code head} does. */
+  /** Whether writing to stdout failed, other than by a closed pipe, as after {@code head}. */
   public static boolean hasLostOutput() {
     try {
       return System.out.checkError()
@@ -75,7 +75,7 @@ public final class Terminal extends PrintWriter {
     }
   }
 
-  /** Returns where text for people goes: with {@code --json}, that is the standard error. */
+  /** Returns the writer for human-readable text: stderr with {@code --json}, else stdout. */
   public static PrintWriter text(CommandSpec command) {
     PrintWriter out = command.commandLine().getOut();
     return out instanceof Terminal terminal && terminal.isJson
@@ -83,7 +83,7 @@ public final class Terminal extends PrintWriter {
         : out;
   }
 
-  /** Returns the writer below, for what must pass unchanged. */
+  /** Returns the underlying writer, which does not escape. */
   public static PrintWriter raw(PrintWriter out) {
     return out instanceof Terminal terminal ? terminal.raw : out;
   }
@@ -99,7 +99,7 @@ public final class Terminal extends PrintWriter {
   }
 
   @Override
-  @SuppressWarnings("AnnotateFormatMethod") // The method that it overrides is known as one.
+  @SuppressWarnings("AnnotateFormatMethod") // The overridden method already counts as one.
   public PrintWriter format(String format, @Nullable Object... arguments) {
     return format(Locale.getDefault(Locale.Category.FORMAT), format, arguments);
   }

@@ -1,4 +1,4 @@
-/** Tables, times and progress, as commands print them. */
+/** Formatting of CLI output: tables, times, progress lines and escaping for terminals. */
 @NullMarked
 package io.skep.cli.output;
 

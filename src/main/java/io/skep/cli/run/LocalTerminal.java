@@ -8,7 +8,7 @@ import java.util.Optional;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** The terminal at this process's standard input, through {@code stty}. */
+/** Controls the terminal on this process's standard input, through {@code stty}. */
 final class LocalTerminal {
   private @Nullable String saved;
 
@@ -20,7 +20,7 @@ final class LocalTerminal {
         .toList();
   }
 
-  /** Passes on every key, also Control-C, until {@link #restore} or the end of the process. */
+  /** Enters raw mode, in which Control-C is plain input, until {@link #restore} or exit. */
   synchronized void makeRaw() {
     saved = stty("-g").orElse(null);
     if (saved != null) {

@@ -32,7 +32,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/** {@code skep run}. */
+/** {@code skep run}: runs a one-off task of a service, and relays its I/O and exit code. */
 @Command(
     name = "run",
     customSynopsis = "skep run [OPTIONS] SERVICE -- COMMAND [ARGUMENT...]",
@@ -125,7 +125,7 @@ public final class RunCommand implements Callable<Integer> {
     requireClearArguments();
     noInput |= detach;
     tty |= !noTty && !noInput && !options.json && Terminal.isAttached();
-    // Input waits for as long as the command does not read it.
+    // A client without a timeout, because sending input blocks until the command reads it.
     try (ApiClient api = options.connect();
         ApiClient steps = options.stream()) {
       inBackground(() -> follow(api, steps));
@@ -141,7 +141,7 @@ public final class RunCommand implements Callable<Integer> {
     }
   }
 
-  /** In {@code skep run web ls -d}, the option would be taken for one of this command. */
+  /** Rejects conflicting options, and {@code skep run web ls -d}, where -d would go to skep. */
   private void requireClearArguments() {
     List<String> all = spec.commandLine().getParseResult().originalArgs();
     if (!all.subList(all.size() - command.size(), all.size()).equals(command)) {
@@ -249,7 +249,7 @@ public final class RunCommand implements Callable<Integer> {
     }
   }
 
-  /** The bytes pass unchanged, as with {@code docker exec}. */
+  /** Writes the command's output bytes unescaped, as {@code docker exec} does. */
   private void write(OutputStream to, JsonNode event) throws IOException {
     byte[] bytes =
         event.has("text")
@@ -267,7 +267,7 @@ public final class RunCommand implements Callable<Integer> {
     }
   }
 
-  /** A command that was cut short is no success, even if it says so. */
+  /** Sets the exit code. A command that was aborted fails even if it exited with 0. */
   private void ended(JsonNode event) {
     int code = event.path("exitCode").asInt(NOT_RUN);
     boolean failed = event.hasNonNull("error");

@@ -11,7 +11,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.LockSupport;
 
-/** Sends the input, the signals and the terminal's size of this process to a command that runs. */
+/** Forwards this process's input, signals and terminal size to the task of {@code skep run}. */
 final class RunControl {
   private static final int PIECE = 256 << 10;
   private static final int SIGNALLED = 128;
@@ -22,7 +22,7 @@ final class RunControl {
   private final CompletableFuture<Integer> exit;
   private final AtomicBoolean signalled = new AtomicBoolean();
 
-  /** Completes the exit if this process has to end before the command does. */
+  /** Completes {@code exit} if this process has to end before the remote command does. */
   RunControl(ApiClient api, String id, CompletableFuture<Integer> exit) {
     this.api = api;
     this.path = "/skep/v1/runs/" + id + "/";
@@ -34,7 +34,7 @@ final class RunControl {
     Signals.on("TERM", () -> signal("TERM", 15));
   }
 
-  /** A second signal ends this process, and so the task, whatever the command makes of signals. */
+  /** Forwards the first signal. A second one ends this process, which also stops the task. */
   private void signal(String name, int number) {
     if (signalled.getAndSet(true) || !offer("signal?signal=" + name)) {
       exit.complete(SIGNALLED + number);
@@ -61,7 +61,7 @@ final class RunControl {
     }
   }
 
-  /** Blocks until the input ends. A terminal's input may open again after a lost connection. */
+  /** Blocks until the input ends. With a TTY, the remote input may reopen after a disconnect. */
   void passInput(InputStream in, boolean tty) {
     byte[] piece = new byte[PIECE];
     try {
@@ -76,7 +76,7 @@ final class RunControl {
     }
   }
 
-  /** Returns false if the command takes no input any more. */
+  /** Returns false if the command no longer accepts input. */
   private boolean type(String step, byte[] bytes) {
     for (int attempt = 1; ; attempt++) {
       try {
@@ -86,7 +86,7 @@ final class RunControl {
         if (e.status() == 404 || e.status() == 409) {
           return false;
         }
-        // With these, as during an election, the daemon has not taken the bytes.
+        // After 503 or 429, as in an election, the daemon has not consumed the bytes: retry.
         if ((e.status() != 503 && e.status() != 429) || attempt == ATTEMPTS) {
           throw e;
         }

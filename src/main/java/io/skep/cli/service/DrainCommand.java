@@ -29,7 +29,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/** {@code skep drain}: shows the plan, drains as {@code docker node update} does, and follows. */
+/** {@code skep drain}: shows the plan for draining a node, starts the drain, and follows it. */
 @Command(
     name = "drain",
     description =
@@ -135,7 +135,7 @@ public final class DrainCommand implements Callable<Integer> {
     return new DrainText(isShown ? consent.text() : new PrintWriter(Writer.nullWriter()));
   }
 
-  /** Prints and returns the plan for the node's data; null if none can move. */
+  /** Prints and returns the plan for moving the node's volumes; null if none can move. */
   private @Nullable JsonNode planOfData(MoveCourse course, String id) {
     JsonNode plan = course.plan("node=" + id, how);
     if (!leaveData && !MoveCourse.refused(plan).isEmpty()) {
@@ -173,7 +173,7 @@ public final class DrainCommand implements Callable<Integer> {
     return consent.isGiven("Drain?", script);
   }
 
-  /** Such a drain would end with exit code 1, so a script gets that before the service stops. */
+  /** Whether a service would go down. A script then needs consent before anything stops. */
   private static boolean endsInOutage(JsonNode plan) {
     return plan.path("services")
         .valueStream()
@@ -201,8 +201,8 @@ public final class DrainCommand implements Callable<Integer> {
   }
 
   /**
-   * Returns the services that the manager says would start without their data. A manager of 0.4.0
-   * sends no {@code leavesData}, so the names are then taken from the details of its plan.
+   * Returns the services that would start without their local volumes. A manager of 0.4.0 sends no
+   * {@code leavesData}, so the names are then taken from the details of its plan.
    */
   static List<String> servicesLeavingData(JsonNode plan) {
     Stream<JsonNode> names =

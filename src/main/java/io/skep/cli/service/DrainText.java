@@ -11,7 +11,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
 
-/** Formats the plan and the progress of a drain for people. */
+/** Prints the plan and the progress of a node's drain. */
 final class DrainText {
   private final PrintWriter out;
   private final Map<String, String> shown = new HashMap<>();
@@ -53,7 +53,7 @@ final class DrainText {
     out.flush();
   }
 
-  /** Prints what is left for the drain once data have moved, with the tasks that use them. */
+  /** Prints the drain plan without the services whose tasks a volume move relocates first. */
   void planAfter(JsonNode plan, JsonNode move) {
     Set<String> moved =
         move.path("parts")
@@ -72,7 +72,7 @@ final class DrainText {
     out.flush();
   }
 
-  /** Prints a line for each task that has got further since the last call. */
+  /** Prints a line for each task whose status has changed since the last call. */
   void changes(JsonNode progress) {
     for (JsonNode task : progress.path("tasks")) {
       String reason = Moment.inSentence(task.path("reason").asText());
@@ -100,7 +100,7 @@ final class DrainText {
     out.flush();
   }
 
-  /** Says why a drain was not clean. */
+  /** Lists the tasks that missed the deadline or were not replaced. */
   static String faults(JsonNode progress) {
     List<String> faults = new ArrayList<>();
     for (JsonNode task : progress.path("tasks")) {

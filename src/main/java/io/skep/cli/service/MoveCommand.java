@@ -22,7 +22,7 @@ import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/** {@code skep move}: changes this node's addresses, or tells it those of managers. */
+/** {@code skep move}: changes this node's addresses, or gives it new addresses of managers. */
 @Command(
     name = "move",
     description = {

@@ -164,7 +164,7 @@ public final class PlanCommand {
     }
   }
 
-  /** As in {@code docker service update}, a constraint is removed only as it was written. */
+  /** As in {@code docker service update}, only an exact match removes a constraint. */
   private static void constrain(ObjectNode wanted, List<String> added, List<String> removed) {
     ArrayNode constraints = wanted.withArray("/TaskTemplate/Placement/Constraints");
     constraints.removeIf(each -> removed.contains(each.asText()) || added.contains(each.asText()));

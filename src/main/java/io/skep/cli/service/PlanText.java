@@ -6,7 +6,7 @@ import io.skep.cli.output.Moment;
 import io.skep.model.display.PlainText;
 import java.io.PrintWriter;
 
-/** Formats a plan for people. */
+/** Prints the plan for a change to a service, from a dry run: which tasks start, stop or wait. */
 final class PlanText {
   private static final String ROW = "%10s  %-6s %-6s %s%n";
 

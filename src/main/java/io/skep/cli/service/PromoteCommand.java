@@ -18,7 +18,7 @@ import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/** {@code skep promote}. */
+/** {@code skep promote}: accepts an update's canary tasks, so that the update replaces the rest. */
 @Command(
     name = "promote",
     description = "Accept the canaries of an update, so that it replaces the old tasks.")

@@ -16,7 +16,7 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
-/** {@code skep ps}. */
+/** {@code skep ps}: lists the containers of tasks on all nodes. */
 @Command(
     name = "ps",
     description =
@@ -49,7 +49,7 @@ public final class PsCommand implements Runnable {
     }
   }
 
-  /** A task on a node that is down keeps the state that the node last reported. */
+  /** Marks tasks on nodes that are down, whose state is only the last one reported. */
   private static ArrayNode withNodeStates(ArrayNode tasks, JsonNode rows) {
     Set<JsonNode> down =
         rows.valueStream()

@@ -18,7 +18,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/** {@code skep rebalance}. */
+/** {@code skep rebalance}: moves tasks to nodes that have fewer. */
 @Command(
     name = "rebalance",
     description = "Move tasks to nodes that have fewer, using each service's update settings.")

@@ -11,14 +11,13 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads the revisions of a service a page at a time. A daemon of an earlier release answers with
- * all of them, which then are the only page.
+ * Reads the revisions (past specs) of a service page by page. An older daemon returns all on one
+ * page. With {@code fold}, consecutive scheduled runs or scalings are merged into one line.
  */
 record RevisionPages(ApiClient apiClient, String service, RevealOption reveal) {
-  /** The most lines that a daemon puts on a page. */
   static final int LARGEST = 1_000;
 
-  /** Returns the path of a page; without any wishes, that of all revisions. */
+  /** Returns the request path of a page; with no parameter set, that of all revisions. */
   String path(@Nullable Long before, @Nullable Integer limit, boolean fold) {
     StringJoiner query = new StringJoiner("&", "?", "").setEmptyValue("");
     if (before != null) {
@@ -33,11 +32,7 @@ record RevisionPages(ApiClient apiClient, String service, RevealOption reveal) {
     return reveal.in("/skep/v1/services/" + UrlText.encode(service) + "/revisions" + query);
   }
 
-  /**
-   * Passes on the lines of a page, the oldest first.
-   *
-   * @return where the next page ends; null if this one has the first revision
-   */
+  /** Emits a page's lines, oldest first; returns the next {@code before}, or null at the end. */
   @Nullable Long read(@Nullable Long before, int limit, boolean fold, Consumer<JsonNode> lines) {
     AtomicLong first = new AtomicLong();
     apiClient.forEach(
@@ -50,7 +45,7 @@ record RevisionPages(ApiClient apiClient, String service, RevealOption reveal) {
     return first.get() > 1 ? first.get() : null;
   }
 
-  /** Whether a page has lines. Its revisions may be archived, or hidden from this client. */
+  /** Whether a page has lines. It is empty if its revisions are archived or access is denied. */
   boolean hasAny(long before, int limit, boolean fold) {
     AtomicBoolean any = new AtomicBoolean();
     apiClient.forEach(path(before, limit, fold), _ -> any.set(true));

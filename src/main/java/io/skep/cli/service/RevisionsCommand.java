@@ -77,7 +77,7 @@ public final class RevisionsCommand implements Callable<Integer> {
     }
   }
 
-  /** Programs get each revision unless they ask for less. */
+  /** Whether to merge consecutive runs or scalings; by default not in JSON. */
   private boolean folds() {
     return fold == null ? !apiClientOptions.json : fold;
   }
@@ -121,11 +121,10 @@ public final class RevisionsCommand implements Callable<Integer> {
     };
   }
 
-  /** How the rollout of the revision went. */
   private static String rollout(JsonNode revision) {
     JsonNode mode = revision.at("/spec/Mode");
     if (mode.has("ReplicatedJob") || mode.has("GlobalJob")) {
-      return "-"; // A job has no rollout, though its rollback is "started" for good.
+      return "-"; // A job has no rollout, though its rollback stays "started" forever.
     }
     if (revision.path("superseded").asBoolean()) {
       return "superseded";

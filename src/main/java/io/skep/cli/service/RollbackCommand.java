@@ -100,7 +100,7 @@ public final class RollbackCommand implements Callable<Integer> {
     }
   }
 
-  /** Returns the last revision that has changed the application. */
+  /** Returns the last revision that changed the application, ignoring runs and scalings. */
   private static long lastChange(RevisionPages pages) {
     AtomicReference<JsonNode> last = new AtomicReference<>(MissingNode.getInstance());
     Long next = null;

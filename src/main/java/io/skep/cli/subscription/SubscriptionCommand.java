@@ -43,7 +43,6 @@ public final class SubscriptionCommand {
       description = "show this help")
   boolean help;
 
-  /** {@code skep subscription ls}. */
   @Command(name = "ls", description = "List subscriptions.")
   static final class Ls implements Callable<Integer> {
     @Mixin private final ApiClientOptions apiClientOptions = new ApiClientOptions();
@@ -75,7 +74,6 @@ public final class SubscriptionCommand {
     }
   }
 
-  /** {@code skep subscription inspect}. */
   @Command(
       name = "inspect",
       description = "Show a subscription and the events that could not be delivered, as JSON.")
@@ -96,7 +94,6 @@ public final class SubscriptionCommand {
     }
   }
 
-  /** {@code skep subscription ack}. */
   @Command(
       name = "ack",
       description = "Acknowledge all events up to an index; they are not returned again.")
@@ -125,7 +122,6 @@ public final class SubscriptionCommand {
     }
   }
 
-  /** {@code skep subscription redeliver}. */
   @Command(
       name = "redeliver",
       description =
@@ -148,7 +144,6 @@ public final class SubscriptionCommand {
     }
   }
 
-  /** {@code skep subscription rm}. */
   @Command(name = "rm", description = "Remove a subscription.")
   static final class Rm implements Callable<Integer> {
     @Mixin private final ApiClientOptions apiClientOptions = new ApiClientOptions();

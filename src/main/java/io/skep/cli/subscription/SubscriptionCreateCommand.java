@@ -27,7 +27,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/** {@code skep subscription create}. */
+/** {@code skep subscription create}: creates a named subscription to the swarm's events. */
 @Command(
     name = "create",
     description = {

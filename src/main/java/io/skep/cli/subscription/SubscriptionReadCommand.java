@@ -24,7 +24,6 @@ import picocli.CommandLine.Spec;
     name = "read",
     description = "Print the unacknowledged events of a subscription, and acknowledge them.")
 final class SubscriptionReadCommand implements Callable<Integer> {
-  /** After how many events the printed ones are acknowledged. */
   private static final int TOGETHER = 100;
 
   @Mixin private final ApiClientOptions apiClientOptions = new ApiClientOptions();

@@ -35,7 +35,6 @@ public final class TokenCommand {
       description = "show this help")
   boolean help;
 
-  /** {@code skep token create}. */
   @Command(
       name = "create",
       description = "Create a join token and print it. It cannot be shown again.")
@@ -79,7 +78,6 @@ public final class TokenCommand {
     }
   }
 
-  /** {@code skep token ls}. */
   @Command(
       name = "ls",
       description = "List the tokens from 'skep token create', without their secret values.")
@@ -118,7 +116,6 @@ public final class TokenCommand {
     }
   }
 
-  /** {@code skep token rm}. */
   @Command(name = "rm", description = "Revoke a join token. Nodes that joined with it stay.")
   static final class Rm implements Callable<Integer> {
     @Mixin private final ApiClientOptions apiClientOptions = new ApiClientOptions();

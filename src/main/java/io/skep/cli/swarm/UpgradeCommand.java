@@ -24,7 +24,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/** {@code skep upgrade}. */
+/** {@code skep upgrade}: shows node versions, and upgrades the nodes, data format and defaults. */
 @Command(
     name = "upgrade",
     description =

@@ -11,11 +11,11 @@ import java.nio.ByteBuffer;
 import java.nio.channels.ServerSocketChannel;
 import java.nio.channels.SocketChannel;
 
-/** Joins each connection to a local socket to a connection of its own to somewhere else. */
+/** A proxy that relays each connection to a local socket over its own upstream connection. */
 final class Relay {
   private static final int PIECE = 64 << 10;
 
-  /** The other connection: its streams, how to end what is sent, and how to end all of it. */
+  /** An upstream connection: its streams, how to half-close it, and how to close it. */
   record Peer(InputStream in, OutputStream out, Closeable endOutput, Closeable end) {
     static Peer of(Process process) {
       OutputStream out = process.getOutputStream();
@@ -23,7 +23,6 @@ final class Relay {
     }
   }
 
-  /** Opens the other connection. */
   interface Starter {
     Peer start() throws IOException;
   }
@@ -73,11 +72,11 @@ final class Relay {
         }
       }
     } catch (IOException _) {
-      // The client sees that its connection has ended, and reports that.
+      // The client sees its connection close, and reports the failure.
     }
   }
 
-  /** The end of the client's bytes is passed on alone, since it may still wait for an answer. */
+  /** Copies client to peer, then only half-closes, as the client may still await a response. */
   private static void send(SocketChannel client, Peer peer) {
     try (Closeable _ = peer.endOutput()) {
       OutputStream out = peer.out();
@@ -88,7 +87,7 @@ final class Relay {
         out.flush();
       }
     } catch (IOException _) {
-      // The other direction ends the connection.
+      // The thread for the other direction closes the connection.
     }
   }
 }

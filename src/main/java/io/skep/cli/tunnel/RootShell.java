@@ -21,16 +21,16 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs scripts as root on another host, by SSH and, for any other user, by sudo. It also has a
- * local socket that leads to Skep's daemon there, so that tokens and keys travel in requests, and
- * appear in no list of processes. Thread-safe.
+ * Runs scripts as root on another host, over SSH and with sudo if needed. Also proxies a local
+ * socket to the Skep daemon there, so that tokens and keys travel in API requests and never appear
+ * in a process list. Thread-safe.
  */
 public final class RootShell implements AutoCloseable {
   private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(15);
   private static final int MAX_OUTPUT_BYTES = 1 << 20;
   private static final String MARK = "skep-login";
 
-  /** Prints who has logged in and at which address, and keeps the login open. */
+  /** Prints the user and the connection's addresses, and keeps the SSH connection open. */
   private static final String GREETING =
       "sh -c 'echo " + MARK + " $(id -un) $(id -u) $SSH_CONNECTION; exec cat >/dev/null'";
 
@@ -51,7 +51,7 @@ public final class RootShell implements AutoCloseable {
   /** The exit code of a script, its standard output, and its standard error as one line. */
   public record Result(int exit, String out, String err) {}
 
-  /** Creates the shell, but does not log in yet. It is closed when this process ends. */
+  /** Does not log in yet. A shutdown hook closes the shell. */
   public RootShell(SshAddress address, Map<String, String> environment) throws IOException {
     this.address = address;
     this.folder = Files.createTempDirectory("skep");
@@ -62,17 +62,16 @@ public final class RootShell implements AutoCloseable {
     Runtime.getRuntime().addShutdownHook(new Thread(this::close));
   }
 
-  /** Returns the local socket that leads to the daemon. */
+  /** Returns the local socket that is proxied to the remote daemon. */
   public Path socket() {
     return folder.resolve("s");
   }
 
-  /** Returns the name of the user who has logged in. */
   public String user() {
     return user;
   }
 
-  /** Returns the host's own address at which the login has arrived; empty if it is unknown. */
+  /** Returns the host's own address of the SSH connection; empty if it is unknown. */
   public String serverAddress() {
     return serverAddress;
   }
@@ -82,10 +81,9 @@ public final class RootShell implements AutoCloseable {
   }
 
   /**
-   * Logs in unless that is done, with the user's own settings for ssh. Throws with the words of ssh
-   * or sudo.
+   * Logs in with the user's ssh settings, if necessary. Throws with the error of ssh or sudo.
    *
-   * @param askPassword returns the password for sudo if one is needed; empty if nobody can be asked
+   * @param askPassword prompts for the sudo password if one is needed; empty if it cannot prompt
    */
   public synchronized void open(Supplier<Optional<String>> askPassword) throws IOException {
     Started present = login;
@@ -113,7 +111,7 @@ public final class RootShell implements AutoCloseable {
     }
   }
 
-  /** With -k, sudo asks every time or never, so that a password never reaches a script's input. */
+  /** With -k, sudo prompts always or never, so the password never reaches a script's input. */
   private void becomeRoot(Supplier<Optional<String>> askPassword) throws IOException {
     sudo = "sudo -k -n ";
     Result trial = run("true", InputStream.nullInputStream());
@@ -134,7 +132,7 @@ public final class RootShell implements AutoCloseable {
     }
   }
 
-  /** Ends the login, as before a reboot. The next {@link #open} makes a new one. */
+  /** Closes the SSH connection, as before a reboot. {@link #open} reconnects. */
   public synchronized void disconnect() {
     Started present = login;
     if (present != null) {
@@ -143,7 +141,7 @@ public final class RootShell implements AutoCloseable {
     }
   }
 
-  /** The script is encoded, as the user's login shell may have other rules for quotes than sh. */
+  /** Sends the script in Base64, because the login shell may quote differently from sh. */
   private Started start(String script) throws IOException {
     Started present = login;
     if (present == null || !present.process().isAlive()) {
@@ -156,7 +154,7 @@ public final class RootShell implements AutoCloseable {
     return started;
   }
 
-  /** Runs a script of sh with this input. The script is visible to other users of both hosts. */
+  /** Runs an sh script with this input. Other users of both hosts can see the script's text. */
   public Result run(String script, InputStream input) throws IOException {
     Started started = start(script);
     Process process = started.process();
@@ -185,7 +183,7 @@ public final class RootShell implements AutoCloseable {
       ssh.endAll();
       Directories.delete(folder);
     } catch (IOException _) {
-      // What remains is a folder among the temporary files.
+      // Only a temporary directory is left behind.
     }
   }
 }

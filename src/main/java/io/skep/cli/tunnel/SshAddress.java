@@ -10,12 +10,10 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * An address {@code ssh://[USER@]HOST[:PORT][/SOCKET]}. Parts that it leaves out are empty.
- *
- * <p>{@link java.net.URI} would refuse the underscores that aliases in ssh's settings may have.
+ * An address {@code ssh://[USER@]HOST[:PORT][/SOCKET]}; omitted parts are empty. Not parsed with
+ * {@link java.net.URI}, which rejects the underscores that ssh host aliases may contain.
  */
 public record SshAddress(String user, String host, String port, String socket) {
-  /** The form of an address, for messages. */
   public static final String FORM = "ssh://[USER@]HOST[:PORT][/SOCKET]";
 
   private static final int LAST_PORT = 65_535;
@@ -23,10 +21,9 @@ public record SshAddress(String user, String host, String port, String socket) {
       Pattern.compile(
           "ssh://(?:([^/:?#]*)@)?(?:\\[([\\w:.%]+)]|(\\w[\\w.+-]*))(?::(\\d{0,5}))?(/[^?#]*)?");
 
-  /** No user looks like an option, or has what a shell would act on in a ProxyCommand. */
+  /** Excludes names that look like an option, or have shell metacharacters for a ProxyCommand. */
   private static final Pattern USER = Pattern.compile("|[\\p{L}\\w][\\p{L}\\w.@+=\\\\-]*\\$?");
 
-  /** Parses an address; empty if it is none. */
   public static Optional<SshAddress> parse(String text) {
     Matcher parts = ADDRESS.matcher(text);
     if (!parts.matches()) {
@@ -45,7 +42,7 @@ public record SshAddress(String user, String host, String port, String socket) {
     }
   }
 
-  /** Parses {@code [USER@]HOST[:PORT]}, with or without {@code ssh://}; empty if it is none. */
+  /** Parses {@code [USER@]HOST[:PORT]}, with or without {@code ssh://}; empty if invalid. */
   public static Optional<SshAddress> parseLogin(String text) {
     return parse(text.startsWith("ssh://") ? text : "ssh://" + text)
         .filter(address -> address.socket.isEmpty());
@@ -83,7 +80,7 @@ public record SshAddress(String user, String host, String port, String socket) {
     return words;
   }
 
-  /** Returns the command that joins its input and output to the socket, for the remote shell. */
+  /** Returns the remote shell command that connects its stdin and stdout to the socket. */
   String dial() {
     String path = socket.matches("[\\w/.-]*") ? socket : "'" + socket.replace("'", "'\\''") + "'";
     return "docker "

@@ -18,18 +18,18 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The ssh processes for one host. The first logs in, and the others are sessions in its connection,
- * so that the user is asked once and a firewall counts one connection.
+ * Starts the ssh processes for one host. The first logs in, and the others share its connection
+ * (ControlMaster), so that the user is prompted once and a firewall counts one connection.
  */
 final class SshProcesses {
   static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(30);
 
   private static final int MOST_WORDS = 4096;
 
-  /** Control-C reaches all processes of a terminal, but {@code skep run} has to outlive it. */
+  /** Ignores SIGINT: Control-C reaches ssh too, but {@code skep run} still needs the connection. */
   private static final String LOGIN = "trap '' INT; exec ssh \"$@\"";
 
-  /** A session handles the signal even if it is ignored, so it leaves the process group. */
+  /** A session's ssh handles SIGINT even if it is ignored, so it leaves the process group. */
   private static final String SESSION =
       """
       command -v setsid >/dev/null && exec setsid ssh "$@"
@@ -45,15 +45,15 @@ final class SshProcesses {
   private @Nullable Boolean userShares;
   private boolean ended;
 
-  /** A process, and what it says on its standard error until it ends. */
+  /** An ssh process, and its standard error, which is complete when the process ends. */
   record Started(Process process, CompletableFuture<String> said) {
-    /** Waits for the end of a process that has failed, and returns its words as one line. */
+    /** Waits briefly for a failed process to end, and returns its standard error as one line. */
     String words() {
       String words = said.copy().completeOnTimeout("", 5, TimeUnit.SECONDS).join();
       return words.isEmpty() ? "ssh has ended without a message" : words;
     }
 
-    /** Waits as {@link #words} does, and returns the exit code; -1 if there is none. */
+    /** Waits briefly for the process to end, and returns the exit code; -1 if it still runs. */
     int status() {
       return process
           .onExit()
@@ -71,7 +71,7 @@ final class SshProcesses {
     this.control = control;
   }
 
-  /** Logs in, with ssh's questions on the terminal, and runs a command. */
+  /** Logs in, with ssh's prompts on the terminal, and runs a command. */
   Started login(String command) throws IOException {
     List<String> options = new ArrayList<>();
     if (!userShares()) {
@@ -81,12 +81,12 @@ final class SshProcesses {
     return start(LOGIN, shared(options), List.of(command));
   }
 
-  /** Runs a command in the connection of the login. */
+  /** Runs a command over the login's connection. */
   Started session(String command) throws IOException {
     return start(SESSION, shared(List.of("-o", "ControlMaster=no")), List.of(command));
   }
 
-  /** Connects to a port that the host reaches, in the connection of the login. */
+  /** Connects to {@code HOST:PORT} from the remote host, over the login's connection. */
   Started forward(String target) throws IOException {
     return start(SESSION, shared(List.of("-o", "ControlMaster=no", "-W", target)), List.of());
   }
@@ -96,7 +96,7 @@ final class SshProcesses {
     if (!userShares()) {
       all.addAll(List.of("-S", control.toString()));
     }
-    // Settings for the user's shells on that host must not apply here.
+    // Override ssh settings that are meant for the user's interactive shells.
     for (String setting :
         List.of(
             "ConnectTimeout=" + connectTimeout.toSeconds(),
@@ -110,7 +110,7 @@ final class SshProcesses {
     return all;
   }
 
-  /** Whether the user's settings have a shared connection that outlasts this command. */
+  /** Whether the user's ssh settings already provide a persistent shared connection. */
   private synchronized boolean userShares() throws IOException {
     if (userShares == null) {
       Process query = start(LOGIN, List.of("-G"), List.of()).process();
@@ -152,7 +152,7 @@ final class SshProcesses {
             () -> words(process), work -> Thread.ofPlatform().daemon().start(work)));
   }
 
-  /** Keeps the end of the text, where the reason follows any banner. */
+  /** Returns the end of standard error as one line, because the error follows any banner. */
   private static String words(Process process) {
     StringBuilder text = new StringBuilder();
     try (InputStream err = process.getErrorStream()) {
@@ -162,7 +162,7 @@ final class SshProcesses {
         text.delete(0, Math.max(0, text.length() - MOST_WORDS));
       }
     } catch (IOException _) {
-      // The process was ended from here.
+      // This process has killed ssh.
     }
     return text.toString()
         .lines()
@@ -171,7 +171,7 @@ final class SshProcesses {
         .collect(Collectors.joining(" "));
   }
 
-  /** Ends all processes. If this process is killed instead, the end of their input ends them. */
+  /** Stops all ssh processes. If the JVM is killed instead, they exit when their input closes. */
   void endAll() {
     synchronized (running) {
       ended = true;

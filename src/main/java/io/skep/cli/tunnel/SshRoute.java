@@ -7,11 +7,11 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.util.List;
 
-/** The way to the daemon on one host, by {@code docker system dial-stdio} over SSH. */
+/** Finds and connects to the daemon on one host, by {@code docker system dial-stdio} over SSH. */
 final class SshRoute {
   private static final int MAX_HEAD_LENGTH = 8192;
 
-  /** The exit codes of a shell that cannot start docker, and that of ssh itself. */
+  /** The exit codes of a shell that cannot start docker, and of a failure of ssh itself. */
   private static final List<Integer> NOT_STARTED = List.of(126, 127, 255);
 
   private final SshAddress given;
@@ -21,10 +21,10 @@ final class SshRoute {
   private boolean wasFound;
 
   /**
-   * A daemon that has answered.
+   * A daemon that has responded to a ping.
    *
-   * @param login the process that has found it, which keeps the login open while it runs
-   * @param head that of its answer to a ping
+   * @param login the ssh process that found it, which keeps the connection open while it runs
+   * @param head the status line and headers of the response
    */
   record Found(Started login, String head) {
     /** Returns the value of a header; empty if there is none. */
@@ -38,10 +38,10 @@ final class SshRoute {
   }
 
   /**
-   * Creates the route, but does not log in yet.
+   * Does not log in yet.
    *
-   * @param skepSocket where to look for Skep if the user's {@code docker} on that host does not
-   *     lead to it; empty if a Docker Engine is wanted
+   * @param skepSocket the socket to try if the user's {@code docker} on that host does not reach
+   *     Skep; empty to accept a Docker Engine
    */
   SshRoute(SshAddress address, String skepSocket, SshProcesses ssh) {
     this.given = address;
@@ -58,12 +58,12 @@ final class SshRoute {
     return ssh;
   }
 
-  /** Opens another connection to the daemon that was found. */
+  /** Opens another connection to the daemon that {@link #find} found. */
   Started dial() throws IOException {
     return ssh.session(reached.dial());
   }
 
-  /** Logs in and finds the daemon. Once it was found, it is not looked for at another socket. */
+  /** Logs in and finds the daemon. After one success, no other socket is tried again. */
   Found find() throws IOException {
     Started first = ssh.login(reached.dial());
     String head = ping(first);
@@ -96,12 +96,12 @@ final class SshRoute {
     }
   }
 
-  /** The process goes on for as long as other sessions use its connection. */
+  /** Closes the input. The ssh process stays alive while other sessions use its connection. */
   static void endInput(Started started) {
     try {
       started.process().getOutputStream().close();
     } catch (IOException _) {
-      // It has ended.
+      // The process has already exited.
     }
   }
 
@@ -116,7 +116,7 @@ final class SshRoute {
             + "' (expected: a shell that prints nothing)";
   }
 
-  /** Returns the head of the answer to a ping, or what came instead; empty if nothing came. */
+  /** Returns the headers of the response to a ping, or whatever came instead; "" if nothing. */
   static String ping(Started started) {
     StringBuilder head = new StringBuilder();
     try {
@@ -135,7 +135,7 @@ final class SshRoute {
         }
       }
     } catch (IOException _) {
-      // The process has ended, and its words say why.
+      // The process has exited; its standard error says why.
     }
     return head.toString();
   }

@@ -20,14 +20,14 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A unix socket of this process that leads to a daemon on another host. As with the Docker CLI,
- * each connection is a run of {@code docker system dial-stdio} there.
+ * A local unix socket that is proxied to a daemon on another host. As with the Docker CLI, each
+ * connection runs {@code docker system dial-stdio} there over SSH.
  */
 public final class SshTunnel implements AutoCloseable {
-  /** The limit of ufw blocks the sixth connection within 30 seconds. */
+  /** Keeps under the SSH rate limit of ufw, which blocks the sixth connection in 30 seconds. */
   private static final Duration BETWEEN_LOGINS = Duration.ofSeconds(8);
 
-  /** A host that is off does not answer at all, and the next manager can be asked instead. */
+  /** Short, because a host that is off never responds, and another manager can be tried. */
   private static final Duration CONNECT_TIMEOUT_WITH_OTHERS = Duration.ofSeconds(6);
 
   private final Path folder;
@@ -36,33 +36,33 @@ public final class SshTunnel implements AutoCloseable {
   private final List<ServerSocketChannel> listeners = new CopyOnWriteArrayList<>();
   private volatile SshRoute route;
 
-  /** The process that has found the daemon. It stays, and so keeps the login open. */
+  /** The ssh process that found the daemon. It keeps the SSH connection open. */
   private volatile @Nullable Started held;
 
   private @Nullable IOException failure;
   private long failedAt;
 
   /**
-   * The hosts to try if the first has no manager of a swarm that answers.
+   * The hosts to try if the first one is not a responding manager of the swarm.
    *
-   * @param swarm the ID of that swarm; empty if any daemon on the first host will do
-   * @param note hears which host is used in place of the first, and why
+   * @param swarm the ID of that swarm; empty to accept any daemon on the first host
+   * @param note receives a message that says which host is used instead, and why
    */
   public record Others(String swarm, List<SshAddress> hosts, Consumer<String> note) {
     public static final Others NONE = new Others("", List.of(), _ -> {});
   }
 
   /**
-   * Creates the socket, but does not log in yet. The tunnel is closed when this process ends.
+   * Creates the socket, but does not log in yet. A shutdown hook closes the tunnel.
    *
-   * @param skepSocket where to look for Skep if the user's {@code docker} on that host does not
-   *     lead to it; empty if a Docker Engine is wanted
+   * @param skepSocket the socket to try if the user's {@code docker} on that host does not reach
+   *     Skep; empty to accept a Docker Engine
    */
   public SshTunnel(
       SshAddress address, Others others, String skepSocket, Map<String, String> environment)
       throws IOException {
     this.others = others;
-    // Only this user can enter the folder. Its names are short, as a socket's path is limited.
+    // A private directory, with short file names because a socket's path length is limited.
     this.folder = Files.createTempDirectory("skep");
     Duration timeout =
         others.hosts().isEmpty() ? SshProcesses.CONNECT_TIMEOUT : CONNECT_TIMEOUT_WITH_OTHERS;
@@ -86,7 +86,7 @@ public final class SshTunnel implements AutoCloseable {
     return folder.resolve("s");
   }
 
-  /** Logs in unless that is done; throws with the words of ssh or of the remote command. */
+  /** Logs in unless already logged in; throws with the error of ssh or the remote command. */
   public synchronized void open() throws IOException {
     Started present = held;
     if (present != null && present.process().isAlive()) {
@@ -105,9 +105,8 @@ public final class SshTunnel implements AutoCloseable {
   }
 
   /**
-   * Finds a manager of the swarm, first on the host that was used last. Failing that, a daemon that
-   * is locked or in no swarm is taken, so that its own answers say what is wrong. A manager of
-   * another swarm is never taken.
+   * Finds a manager of the swarm, starting with the host last used. Falls back to a daemon that is
+   * locked or in no swarm, so that its errors explain the problem, but never to another swarm.
    */
   private Started findManager() throws IOException {
     List<String> problems = new ArrayList<>();
@@ -143,18 +142,14 @@ public final class SshTunnel implements AutoCloseable {
     return route.find().login();
   }
 
-  /** Returns what ssh has said if the login has ended. */
+  /** Returns ssh's error output if the connection has ended. */
   public Optional<String> lastWords() {
     return Optional.ofNullable(held)
         .map(started -> started.said().getNow(""))
         .filter(words -> !words.isEmpty());
   }
 
-  /**
-   * Forwards a local port to a port with an HTTP server, and returns the local port.
-   *
-   * @param target {@code ADDRESS:PORT}, as the other host reaches it
-   */
+  /** Forwards a local port, which it returns, to the HTTP server at a remote ADDRESS:PORT. */
   public int forward(InetSocketAddress local, String target) throws IOException {
     open();
     Started trial = route.ssh().forward(target);
@@ -173,7 +168,7 @@ public final class SshTunnel implements AutoCloseable {
     return listener.socket().getLocalPort();
   }
 
-  /** Blocks until the login ends; returns false if it was closed from here. */
+  /** Blocks until the SSH connection ends; returns false if {@link #close} ended it. */
   public boolean awaitLoss() {
     Optional.ofNullable(held).ifPresent(started -> started.said().join());
     return listeners.getFirst().isOpen();
@@ -188,7 +183,7 @@ public final class SshTunnel implements AutoCloseable {
       routes.forEach(each -> each.ssh().endAll());
       Directories.delete(folder);
     } catch (IOException _) {
-      // What remains is a folder among the temporary files.
+      // Only a temporary directory is left behind.
     }
   }
 }

@@ -20,8 +20,8 @@ import javax.net.ssl.SSLSocket;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A unix socket that leads to a daemon, perhaps through TLS, and adds the user's token to each
- * request. The headers in Docker's settings cannot do that, since buildx does not send them.
+ * A unix socket that is proxied to a daemon, optionally over TLS, and adds the user's token to each
+ * request. The HTTP headers in Docker's config cannot do that, because buildx does not send them.
  */
 public final class TokenRelay {
   private static final int CONNECT_MILLIS = 10_000;
@@ -30,12 +30,7 @@ public final class TokenRelay {
 
   private TokenRelay() {}
 
-  /**
-   * Listens until the returned channel is closed.
-   *
-   * @param socket in a folder that only this user can enter
-   * @param authorization null if there is no token
-   */
+  /** Listens until the channel is closed. The socket's directory must be private to this user. */
   public static ServerSocketChannel listen(
       Path socket, URI daemon, @Nullable SSLContext tls, @Nullable String authorization)
       throws IOException {
@@ -79,7 +74,7 @@ public final class TokenRelay {
         socket.getInputStream(), socket.getOutputStream(), socket::shutdownOutput, socket);
   }
 
-  /** Changes the first request's head so that it is the last, and passes on all that follows. */
+  /** Adds the token to the first request, and "Connection: close" so that no other follows. */
   private static final class Authorized extends FilterOutputStream {
     private final String authorization;
     private final StringBuilder start = new StringBuilder();

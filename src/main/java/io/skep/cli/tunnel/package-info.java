@@ -1,6 +1,4 @@
-/**
- * Local sockets that lead to a daemon: through the user's {@code ssh}, or with the user's token.
- */
+/** Local sockets that proxy to a daemon, through {@code ssh} or by adding the user's token. */
 @NullMarked
 package io.skep.cli.tunnel;
 

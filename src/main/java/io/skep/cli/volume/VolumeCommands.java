@@ -15,7 +15,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/** {@code skep volume}: what Docker's commands lack for cluster volumes. */
+/** {@code skep volume}: the operations on cluster volumes that Docker's CLI does not have. */
 @Command(
     name = "volume",
     description = "List cluster volumes with their problems, and release them from lost nodes.",
@@ -29,7 +29,6 @@ public final class VolumeCommands {
       description = "show this help")
   boolean help;
 
-  /** {@code skep volume ls}. */
   @Command(
       name = "ls",
       description = "List the cluster volumes with their nodes, tasks and problems.")
@@ -47,7 +46,6 @@ public final class VolumeCommands {
     }
   }
 
-  /** {@code skep volume release}. */
   @Command(
       name = "release",
       description = {

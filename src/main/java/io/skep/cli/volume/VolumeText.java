@@ -9,11 +9,11 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Collectors;
 
-/** Prints the answers about cluster volumes. */
+/** Prints the output of the {@code skep volume} commands. */
 final class VolumeText {
   private VolumeText() {}
 
-  /** The problems follow the table, as they are whole sentences. */
+  /** Prints the volumes as a table, and below it their problems, which are too long for a cell. */
   static void list(PrintWriter out, JsonNode volumes) {
     Table table = new Table("NAME", "GROUP", "DRIVER", "ACCESS", "AVAILABILITY", "STATE", "NODES");
     List<String> problems = new ArrayList<>();

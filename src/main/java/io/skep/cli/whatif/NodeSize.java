@@ -7,17 +7,11 @@ import java.util.OptionalLong;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/**
- * A number of equal nodes, written as {@code 3:4cpu:8g}.
- *
- * @param nanoCpus CPUs of each, in 1e-9
- * @param memoryBytes memory of each
- */
+/** A number of identical nodes, with the CPUs and memory of each, written as {@code 3:4cpu:8g}. */
 record NodeSize(int count, long nanoCpus, long memoryBytes) {
   private static final Pattern FORM =
       Pattern.compile("(?i)([1-9]\\d{0,3}):(\\d{1,4}(?:\\.\\d{1,9})?)(?: ?v?cpus?)?:(.+)");
 
-  /** Parses the text; throws {@link CommandFailed}. */
   static NodeSize parse(String text) {
     Matcher parts = FORM.matcher(text.strip());
     OptionalLong memory = parts.matches() ? SizeText.parse(parts.group(3)) : OptionalLong.empty();

@@ -29,7 +29,7 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
-/** {@code skep what-if}: replays recorded time with another fleet or other specs. */
+/** {@code skep what-if}: replays a period of the swarm's history with other nodes or specs. */
 @Command(
     name = "what-if",
     description = {
@@ -106,7 +106,7 @@ public final class WhatIfCommand implements Callable<Integer> {
     return question;
   }
 
-  /** Returns the report; shows the progress until it is there. */
+  /** Sends the request, shows progress while the replay runs, and returns the report. */
   private JsonNode ask(ObjectNode question) {
     AtomicReference<@Nullable JsonNode> report = new AtomicReference<>();
     try (ApiClient apiClient = apiClientOptions.stream();

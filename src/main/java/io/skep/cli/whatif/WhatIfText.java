@@ -8,7 +8,7 @@ import java.math.BigDecimal;
 import java.math.RoundingMode;
 import java.time.Duration;
 
-/** Prints the report of {@code skep what-if}. */
+/** Prints the report of {@code skep what-if}, which compares a simulation with what happened. */
 final class WhatIfText {
   private static final int GIGA = 30;
 

@@ -1,4 +1,4 @@
-/** The command that replays the past with changes. */
+/** {@code skep what-if}, which simulates a past period with other nodes or service specs. */
 @NullMarked
 package io.skep.cli.whatif;
 
