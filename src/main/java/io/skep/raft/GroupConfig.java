@@ -12,7 +12,7 @@ import java.util.UUID;
  * @param dir the directory of the Raft log; created if missing
  * @param group the id of the group; the same on all its members
  * @param self this manager's name within the group
- * @param start how this manager comes to its group
+ * @param start whether this manager creates or joins its group
  * @param listen where other managers reach this one; empty for a group of one, which opens no port
  * @param electionTimeout the minimum time without a message from the leader before an election, at
  *     least 10 ms; the maximum is twice that
@@ -29,10 +29,7 @@ public record GroupConfig(
     long segmentBytes,
     int entryBytes) {
 
-  /**
-   * The group id of every swarm. It need not be unique, because managers of different swarms never
-   * connect to each other.
-   */
+  /** The group id of every swarm. Different swarms never connect, so it need not be unique. */
   public static final UUID DEFAULT_GROUP = UUID.fromString("5be9c0de-0000-4000-8000-000000000001");
 
   private static final int MEBIBYTE = 1 << 20;
@@ -40,7 +37,6 @@ public record GroupConfig(
   /** The maximum size of an entry in bytes, which all managers of a swarm agree on. */
   public static final int LARGEST_ENTRY = 8 * MEBIBYTE;
 
-  /** Checks the bounds. */
   public GroupConfig {
     if (start != Start.FOUND && listen.isEmpty()) {
       throw new IllegalArgumentException(
@@ -59,9 +55,9 @@ public record GroupConfig(
     }
   }
 
-  /** How a manager comes to its group. Ignored if the log already belongs to a group. */
+  /** How a manager gets its initial group. Creating and joining only apply to a new log. */
   public enum Start {
-    /** Creates a group with this manager as its only member. */
+    /** Founds a new group with this manager as its only member. */
     FOUND,
     /** Waits, without a vote, until the leader of an existing group adds this manager. */
     JOIN,
@@ -80,7 +76,6 @@ public record GroupConfig(
    * @param security authenticates the other managers
    */
   public record Listen(InetSocketAddress bind, String advertise, TransportSecurity security) {
-    /** Checks the port and the address. */
     public Listen {
       if (bind.getPort() == 0) {
         throw new IllegalArgumentException("bind: " + bind + " (expected: a port)");
@@ -104,13 +99,12 @@ public record GroupConfig(
         LARGEST_ENTRY);
   }
 
-  /** This configuration with another start mode, address and election timeout. */
   public GroupConfig with(Start newStart, Optional<Listen> newListen, Duration newTimeout) {
     return new GroupConfig(
         dir, group, self, newStart, newListen, newTimeout, segmentBytes, entryBytes);
   }
 
-  /** The address that other members use. */
+  /** The address that other members use; a placeholder if this member opens no port. */
   public String advertised() {
     return listen.map(Listen::advertise).orElse("127.0.0.1:0");
   }

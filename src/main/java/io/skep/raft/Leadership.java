@@ -11,14 +11,12 @@ public interface Leadership {
   /** The latest Raft term that this node has seen; 0 before the first election. */
   long term();
 
-  /**
-   * Whether this node is the leader in {@link #term} and has applied all entries of earlier terms.
-   */
+  /** Whether this node leads in {@link #term} and has applied all entries of earlier terms. */
   boolean isReady();
 
   /**
    * Adds a listener for all later changes. If this node is already the leader, {@link
-   * LeadershipListener#ready} is called at once. The calls are made one after the other on a single
+   * LeadershipListener#ready} is called immediately. The calls are made in order on a single
    * thread, which must not be blocked.
    */
   Subscription subscribe(LeadershipListener listener);

@@ -21,6 +21,8 @@ public final class LeadershipSignals implements Leadership, AutoCloseable {
       Executors.newSingleThreadExecutor(
           Thread.ofPlatform().daemon().name("skep-leadership").factory());
   private volatile long term;
+
+  /** The term in which this node is the leader; 0 while it is not. */
   private volatile long ledTerm;
 
   @Override
@@ -46,17 +48,17 @@ public final class LeadershipSignals implements Leadership, AutoCloseable {
     return () -> listeners.remove(listener);
   }
 
-  /** The term that was last reported to the listeners; only used by the notifying thread. */
+  /** The leader term last reported to listeners, or 0; only used by the notifying thread. */
   private long announced;
 
-  /** Records a term that any member of the group has started. */
+  /** Records a term that any member of the group has started, if it is the highest so far. */
   public void seen(long newTerm) {
     if (newTerm > term) {
       term = newTerm;
     }
   }
 
-  /** This node's own term has been opened in the log, so it may act as the leader. */
+  /** Marks this node as the leader, once the first entry of its term is committed. */
   public void opened(long openedTerm) {
     seen(openedTerm);
     if (ledTerm == openedTerm) {
@@ -71,7 +73,7 @@ public final class LeadershipSignals implements Leadership, AutoCloseable {
         });
   }
 
-  /** This node is no longer the leader. Has no effect if it was not. */
+  /** Marks this node as no longer the leader. Has no effect if it was not. */
   public void lost() {
     var led = ledTerm;
     if (led == 0) {

@@ -7,11 +7,11 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Predicate;
 
 /**
- * The managers of the swarm as seen by this one, and changes of the membership.
+ * The swarm's managers (the Raft group) as seen by this one, and membership changes.
  *
- * <p>Thread-safe and non-blocking. Changes are made by the leader, one after the other. Each stage
- * completes when the group has committed the change, or fails with {@link MembershipException}
- * within two minutes.
+ * <p>Thread-safe and non-blocking. The leader makes changes one at a time. Each stage completes
+ * when the group has committed the change, or fails with {@link MembershipException} within two
+ * minutes.
  */
 public interface Managers {
 
@@ -28,7 +28,8 @@ public interface Managers {
   boolean hasQuorum();
 
   /**
-   * Whether more than half of these members are reachable. Only the leader knows that for all.
+   * Whether more than half of the selected members are reachable. Only the leader knows the
+   * reachability of all members.
    *
    * @param chosen selects the members by id
    */
@@ -43,48 +44,45 @@ public interface Managers {
   }
 
   /**
-   * Asks the other managers to confirm that this one is the leader. Without that, a leader may not
-   * know that it has been replaced.
+   * Asks the other managers to confirm that this one is the leader, because a leader may not know
+   * that it has been replaced.
    *
-   * @return the term in which it was the leader at some time after this call; 0 if it was not, or
-   *     if too few have responded after two seconds; never fails
+   * @return the term in which this manager was the leader at some time after this call; 0 if it was
+   *     not, or if too few have responded after two seconds; never fails
    */
   CompletionStage<Long> confirm();
 
   /**
    * Adds a running manager that waits to join ({@link GroupConfig.Start#JOIN}), after bringing it
-   * up to date. Completes at once if it is already a member with this address. A member that had
-   * this address before is replaced in the same step.
+   * up to date. Completes immediately if it is already a member with this address. A member that
+   * had this address before is replaced in the same step.
    *
    * <p>Fails with {@link MembershipException.Reason#NOT_REACHED} within six seconds if the address
    * is not reachable; the group is not changed then.
    *
-   * @param address host and port of its Raft server
+   * @param address host and port of the new manager's Raft server
    */
   CompletionStage<Void> add(String id, String address);
 
   /**
-   * Makes this manager call a member at another address, until the group commits a new one for it.
-   * Needs no leader, so managers that have all moved can elect one. Changes no membership, is not
-   * stored, and ignores a manager that is not a member.
+   * Makes this manager connect to a member at another address, until the group commits a new
+   * address for that member. Needs no leader, so managers whose addresses have all changed can
+   * still elect one. The override is not stored, and is ignored for a non-member.
    *
-   * @param address host and port of its Raft server
+   * @param address host and port of the member's Raft server
    */
   void redirect(String id, String address);
 
   /**
    * Removes a manager, which need not be running. If it is this one, leadership is transferred
-   * first. Completes at once if it is not a member. The last manager cannot be removed.
+   * first. Completes immediately for a non-member. The last manager cannot be removed.
    */
   CompletionStage<Void> remove(String id);
 
   /** The candidates for the next leader, the best first. Only the leader knows them. */
   List<Manager> successors();
 
-  /**
-   * Transfers leadership to a manager that is up to date. Completes at once if it is already the
-   * leader.
-   */
+  /** Transfers leadership to an up-to-date manager. Does nothing if that one already leads. */
   CompletionStage<Void> transferLeadership(String id);
 
   /**
@@ -94,23 +92,15 @@ public interface Managers {
    */
   CompletionStage<Void> handOver();
 
-  /**
-   * Completes when this manager has been removed from the group. Its journal accepts no writes from
-   * then on.
-   */
+  /** Completes when this manager was removed from the group; its journal then refuses writes. */
   CompletionStage<Void> removed();
 
   /**
-   * Calls {@code changed} once at the start and after each change of the leader or the members. The
-   * calls are made one after the other on a thread that must not be blocked.
+   * Calls {@code changed} once initially and after each change of the leader or the members. The
+   * calls are made in order on a thread that must not be blocked.
    */
   Leadership.Subscription subscribe(Runnable changed);
 
-  /**
-   * A member of the group.
-   *
-   * @param address host and port of its Raft server
-   * @param leads whether it is the leader, as far as this manager knows
-   */
+  /** A member with its Raft host:port, and whether it is the leader as far as this one knows. */
   record Manager(String id, String address, boolean leads, Reachability reachability) {}
 }

@@ -5,14 +5,15 @@ import javax.net.ssl.X509ExtendedKeyManager;
 import javax.net.ssl.X509ExtendedTrustManager;
 
 /**
- * The TLS configuration for Raft connections. Managers authenticate each other with certificates.
+ * The TLS configuration for Raft connections. Swarm managers authenticate each other with
+ * certificates.
  *
- * <p>Both managers are used for each new connection. If they delegate to the current credentials,
- * certificates can be renewed and the CA can be replaced without a restart. The trust manager also
- * does the authorization: every peer that it accepts can write to the log. Host names are not
- * checked, since nodes are not identified by their addresses.
+ * <p>The key manager and the trust manager are consulted for each new connection. If they delegate
+ * to the current credentials, certificates can be renewed and the CA can be replaced without a
+ * restart. The trust manager also does the authorization: every peer that it accepts can write to
+ * the log. Host names are not checked, because nodes are not identified by their addresses.
  *
- * @param keyManager this manager's certificate and key
+ * @param keyManager this node's certificate and key
  * @param trustManager accepts the managers of this swarm only
  * @param peers authorizes each message on an open connection
  */
@@ -21,15 +22,10 @@ public record TransportSecurity(
 
   /** Authorizes peers on open connections. */
   public interface Peers {
-    /**
-     * The id of the member that a certificate belongs to. The trust manager has accepted it before.
-     */
+    /** The member id in a certificate that the trust manager has already accepted. */
     String member(X509Certificate certificate);
 
-    /**
-     * Whether this member may still send messages to this one. Called for each message, so it must
-     * be fast.
-     */
+    /** Whether the member may still send messages. Called for each message, so it must be fast. */
     boolean maySpeak(String member);
   }
 }

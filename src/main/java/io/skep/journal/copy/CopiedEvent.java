@@ -6,13 +6,14 @@ import io.skep.journal.PayloadCipher;
 import io.skep.journal.TermOpened;
 
 /**
- * An event with all that a journal stores of it.
+ * An event with every field that a journal stores, for copying between journals.
  *
- * @param index in the log, from 1
- * @param writtenAt milliseconds since 1970 by the writer's clock
- * @param writer identifies the instance of the persistent actor that wrote it
+ * @param index the position in the log, from 1
+ * @param term the Raft term in which the event was written
+ * @param writtenAt epoch milliseconds, by the writer's clock
+ * @param writer identifies the instance of the persistent actor that wrote the event
  * @param adapterManifest the manifest from a Pekko event adapter, usually empty
- * @param sealed the payload as it is stored: encrypted, except for {@link TermOpened}
+ * @param sealed the stored payload, which is encrypted except for {@link TermOpened}
  */
 @SuppressWarnings("ArrayRecordComponent") // instances are never compared
 public record CopiedEvent(
@@ -27,7 +28,7 @@ public record CopiedEvent(
     String manifest,
     byte[] sealed) {
 
-  /** Creates an event from its serialized payload, which is encrypted. */
+  /** Creates an event from a serialized plaintext payload, and encrypts the payload. */
   public static CopiedEvent sealed(
       long index,
       long term,
@@ -52,18 +53,18 @@ public record CopiedEvent(
         cipher.seal(payload, place(persistenceId, sequenceNr)));
   }
 
-  /** Whether the journal itself wrote the event, as the first one of a term. */
+  /** Whether this is the marker event that the journal writes at the start of a term. */
   public boolean opensTerm() {
     return serializerId == TermOpened.SERIALIZER_ID;
   }
 
-  /** Whether the retention has removed the payload, so that only its digest is left. */
+  /** Whether the retention policy has replaced the payload with its digest. */
   public boolean isEmptied() {
     return !opensTerm() && EmptiedPayload.digestIn(sealed).isPresent();
   }
 
   /**
-   * The serialized payload.
+   * Returns the decrypted, still serialized payload.
    *
    * @throws EventUnreadableException if the key is wrong or the bytes were changed
    */
@@ -71,7 +72,7 @@ public record CopiedEvent(
     return opensTerm() ? sealed : cipher.open(sealed, place(persistenceId, sequenceNr));
   }
 
-  /** The same event, encrypted with another key. */
+  /** Returns the same event, encrypted with another key. */
   public CopiedEvent resealed(PayloadCipher old, PayloadCipher next) {
     return opensTerm() || isEmptied()
         ? this
@@ -88,7 +89,7 @@ public record CopiedEvent(
             next.seal(payload(old), place(persistenceId, sequenceNr)));
   }
 
-  /** The place that the cipher binds the payload to; the same in all journals. */
+  /** The associated data that ties a ciphertext to its event; the same in all journals. */
   private static String place(String persistenceId, long sequenceNr) {
     return persistenceId + '#' + sequenceNr;
   }

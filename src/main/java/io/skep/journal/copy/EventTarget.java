@@ -5,16 +5,17 @@ import java.io.IOException;
 import java.util.List;
 
 /**
- * A new journal that gets the events of another one. No swarm can start with it until it is
- * complete. Not thread-safe.
+ * The new journal that a copy writes its events to. No swarm can start from the journal before
+ * {@link #complete} is called. Not thread-safe.
  */
 public interface EventTarget extends AutoCloseable {
 
-  /** The index of the last event that an interrupted copy has left; 0 for none. */
+  /** The index of the last event written by an earlier, interrupted copy; 0 for none. */
   long begun();
 
   /**
-   * Announces that the events will have gaps up to a start.
+   * Declares that the events up to {@code start} were archived, so that some of them will be
+   * missing.
    *
    * @throws CopyFailedException if this journal needs all events
    */
@@ -27,13 +28,13 @@ public interface EventTarget extends AutoCloseable {
     }
   }
 
-  /** Adds the next events, in order. */
+  /** Appends the next events, in order. */
   void add(List<CopiedEvent> events);
 
-  /** Reads what was added so far. */
+  /** Returns a source that reads back the events added so far. */
   EventSource written();
 
-  /** Makes the journal usable, once all events are in it. */
+  /** Makes the journal usable. Call this after all events have been added. */
   void complete() throws IOException;
 
   @Override

@@ -12,9 +12,11 @@ import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * Applies log entries to the store. This is deterministic, so all managers get the same result.
+ * Applies Raft log entries to the event store, deterministically, so that all managers get the same
+ * result.
  *
- * <p>Only one thread may apply entries; {@link #head} is thread-safe.
+ * <p>A leader opens its term by logging a {@link TermOpened} event. Writes of any other term are
+ * then rejected ("fenced"). Only one thread may apply entries; {@link #head} is thread-safe.
  */
 final class Applier {
   private static final int HEADS_IN_MEMORY = 50_000;
@@ -32,13 +34,13 @@ final class Applier {
     return state;
   }
 
-  /** The state of an entity after the last applied entry. */
+  /** Returns an entity's latest sequence numbers, as of the last applied entry. */
   EntityHead head(String persistenceId) {
     var known = heads.get(persistenceId);
     return known != null ? known : store.head(persistenceId);
   }
 
-  /** The latest opened term with its leader; empty if the store lacks that event. */
+  /** Returns the event that opened the latest term; empty if the store does not have it. */
   Optional<TermOpened> lastOpened() {
     String id = TermOpened.PERSISTENCE_ID;
     return store
@@ -59,8 +61,8 @@ final class Applier {
   }
 
   /**
-   * Finds the result of an operation that will not be retried; empty if it was not committed. Must
-   * be called after all entries that may contain the operation have been applied.
+   * Returns the result of a write that will not be retried; empty if it was not committed. Must be
+   * called after all entries that may contain the operation have been applied.
    */
   Optional<OperationResult> settled(byte[] operation) {
     return LogEntry.decodeOperation(operation) instanceof Operation.WriteEvents write
@@ -68,10 +70,7 @@ final class Applier {
         : Optional.empty();
   }
 
-  /**
-   * Finds an earlier attempt of a write: its sequence numbers already exist and have the same
-   * writer.
-   */
+  /** The index of the write's first event, if an earlier attempt by the same writer stored it. */
   private Optional<Long> indexOfEarlierTry(Operation.WriteEvents write, EntityHead entityHead) {
     if (write.lastSequenceNr() > entityHead.highest()) {
       return Optional.empty();
@@ -80,18 +79,14 @@ final class Applier {
     return store.event(first).filter(row -> row.writer().equals(write.writer())).map(row -> first);
   }
 
-  /** Records an entry that Raft uses internally and that does not change the store. */
+  /** Advances the applied index past a Raft-internal entry, which carries no operations. */
   void skip(long term, long index) {
     if (index > state.appliedIndex()) {
       state = state.applied(term, index);
     }
   }
 
-  /**
-   * Applies an entry in one atomic write.
-   *
-   * @throws StoreFailedException if the store fails; nothing is changed then
-   */
+  /** Applies an entry atomically: after a {@link StoreFailedException}, nothing has changed. */
   Applied apply(long term, long index, LogEntry entry) {
     try (var change = store.change()) {
       var work = new Work(change, entry);
@@ -110,17 +105,15 @@ final class Applier {
   }
 
   /**
-   * The result of an entry.
+   * The result of applying an entry.
    *
    * @param outcomes one result per operation
    * @param events the events that were added
-   * @param freed the size of the rows that were replaced or deleted, in bytes
+   * @param freed the size of the rows that were replaced or deleted
    */
   record Applied(List<OperationResult> outcomes, List<EventStore.IndexedRow> events, long freed) {}
 
-  /**
-   * Applies a single entry. Each operation sees the changes made by earlier ones of the same entry.
-   */
+  /** Applies a single entry. Each operation sees the changes of the ones before it. */
   private final class Work {
     private final StoreChange change;
     private final LogEntry entry;
@@ -160,6 +153,7 @@ final class Applier {
     }
 
     private OperationResult openTerm(Operation.OpenTerm open) {
+      // The result is 1 if the same process opened the previous term too, otherwise 0.
       boolean again = entry.incarnation().equals(state.opener());
       if (open.term() == state.openTerm() && again) {
         return new Done(1);
@@ -219,6 +213,7 @@ final class Applier {
       return new Done(0);
     }
 
+    // Replaces the payloads of events with their digests, and hides the events from recovery.
     private OperationResult empty(Operation.EmptyEvents empty) {
       for (var event : empty.events()) {
         var row = store.event(event.index());

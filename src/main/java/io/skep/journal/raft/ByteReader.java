@@ -3,7 +3,7 @@ package io.skep.journal.raft;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 
-/** Reads what {@link ByteWriter} wrote. Errors contain the offset. */
+/** Reads the binary formats of {@link ByteWriter}. Error messages include the offset. */
 final class ByteReader {
   private final byte[] bytes;
   private int at;

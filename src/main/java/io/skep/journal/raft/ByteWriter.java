@@ -18,10 +18,7 @@ final class ByteWriter {
     return this;
   }
 
-  /**
-   * Writes a variable-length number: seven bits per byte, lowest first. Negative numbers need ten
-   * bytes.
-   */
+  /** Writes a varint: seven bits per byte, lowest first. Negative numbers need ten bytes. */
   ByteWriter varLong(long value) {
     room(10);
     long rest = value;
@@ -46,7 +43,6 @@ final class ByteWriter {
     return sized(text.getBytes(StandardCharsets.UTF_8));
   }
 
-  /** Writes the length, then the bytes. */
   ByteWriter sized(byte[] run) {
     return varLong(run.length).raw(run, 0, run.length);
   }

@@ -12,8 +12,8 @@ import org.apache.ratis.util.MD5FileUtil;
 import org.apache.ratis.util.MemoizedSupplier;
 
 /**
- * A checkpoint in the form that Ratis sends to followers. Digests are only computed when it is
- * sent.
+ * Presents a RocksDB checkpoint of the event store as a Raft snapshot, which Ratis can send to
+ * followers. The MD5 digests of the files are computed only when the snapshot is sent.
  */
 final class CheckpointSnapshot implements SnapshotInfo {
   private final Path directory;
@@ -45,7 +45,7 @@ final class CheckpointSnapshot implements SnapshotInfo {
     return directory.toString();
   }
 
-  /** Whether a file is part of the checkpoint, and was not added by Ratis or by opening it. */
+  /** Whether a file belongs to the checkpoint, unlike Ratis's MD5 files and RocksDB's logs. */
   static boolean isPart(Path file) {
     var name = file.getFileName().toString();
     return !name.endsWith(MD5FileUtil.MD5_SUFFIX) && !name.startsWith("LOG");

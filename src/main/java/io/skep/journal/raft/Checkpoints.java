@@ -21,27 +21,27 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The Raft snapshots. They are checkpoints of the store, which are created in the background after
- * a certain amount of log, or received from the leader.
+ * Manages the Raft snapshots. A snapshot is a RocksDB checkpoint of the event store, either created
+ * in the background after a configured amount of log, or received from the leader.
  *
  * <p>A checkpoint is a directory of hard links, so it needs a flush but no copy. When it is
- * complete, Ratis purges the log before it. The previous checkpoint is kept, since it may still be
- * being sent to a follower.
+ * complete, Ratis purges the log before it. The previous checkpoint is retained, because a follower
+ * may still be receiving it.
  *
- * <p>If the retention has removed enough, the store is compacted first. Old checkpoints share files
- * with the store, so the disk gets the space back when the next two are complete.
+ * <p>The store is compacted when enough of its rows have been deleted. Old checkpoints share files
+ * with the store, so the disk space is released only after two more checkpoints.
  */
 final class Checkpoints implements StateMachineStorage {
   private static final Logger LOG = LoggerFactory.getLogger(Checkpoints.class);
   private static final String UNFINISHED = "checkpoint.unfinished";
   private static final Pattern NAME = Pattern.compile("checkpoint\\.(\\d+)_(\\d+)");
 
-  /** The store is compacted when this part of it is unused, so each byte is rewritten rarely. */
+  /** Compact when a tenth of the store is garbage, so that each byte is rewritten rarely. */
   private static final int COMPACTED_PART = 10;
 
   private static final long LEAST_COMPACTED = 1L << 20;
 
-  /** How long after a compaction the checkpoint before it is replaced. */
+  /** The delay from a compaction to the second checkpoint, which releases the old files. */
   private static final long REPLACED_NANOS = TimeUnit.MINUTES.toNanos(5);
 
   private final EventStore store;
@@ -63,7 +63,7 @@ final class Checkpoints implements StateMachineStorage {
     this.made = made;
   }
 
-  /** Loads the existing checkpoints from the group's directory. */
+  /** Sets the state machine's directory and finds the newest checkpoint in it. */
   synchronized void use(Path machineDirectory) throws IOException {
     directory = machineDirectory;
     newest = all(machineDirectory).stream().findFirst().orElse(null);
@@ -73,10 +73,7 @@ final class Checkpoints implements StateMachineStorage {
     return newest;
   }
 
-  /**
-   * Counts the bytes appended to the log, and starts a checkpoint if there are enough. {@code made}
-   * is called when it is complete.
-   */
+  /** Counts bytes applied from the log, and starts a checkpoint if one is due. */
   void logged(int bytes) {
     loggedInAll.addAndGet(bytes);
     boolean due = logged.addAndGet(bytes) >= everyBytes || isBeforeCompaction();
@@ -87,18 +84,17 @@ final class Checkpoints implements StateMachineStorage {
     }
   }
 
-  /** The bytes that this process has applied from the log. */
   long loggedInAll() {
     return loggedInAll.get();
   }
 
-  /** Whether the last but one checkpoint still has the files from before a compaction. */
+  /** Whether it is time to drop the checkpoint that holds the files from before a compaction. */
   private boolean isBeforeCompaction() {
     long then = compactedAt;
     return then != 0 && System.nanoTime() - then > REPLACED_NANOS;
   }
 
-  /** Counts the bytes that were removed from the store, and compacts it if there are enough. */
+  /** Counts bytes deleted from the store, and starts a compaction if one is due. */
   void freed(long bytes) {
     if (bytes > 0
         && unused.addAndGet(bytes) >= Math.max(LEAST_COMPACTED, store.bytes() / COMPACTED_PART)
@@ -107,7 +103,7 @@ final class Checkpoints implements StateMachineStorage {
     }
   }
 
-  /** The size of what was removed, but still takes space in the store; not known after a start. */
+  /** The size of deleted rows that await compaction, counted since this process started. */
   long unused() {
     return unused.get();
   }
@@ -133,7 +129,7 @@ final class Checkpoints implements StateMachineStorage {
     }
   }
 
-  /** Creates a checkpoint now. Has no effect if nothing was applied since the last one. */
+  /** Creates a checkpoint, unless nothing was applied since the last one. */
   synchronized void make() throws IOException {
     var target = directory;
     var before = newest;
@@ -181,6 +177,7 @@ final class Checkpoints implements StateMachineStorage {
   @Override
   public void cleanupOldSnapshots(SnapshotRetentionPolicy policy) {}
 
+  /** Lists the checkpoints, newest first, and deletes unfinished ones. */
   private static List<CheckpointSnapshot> all(Path machineDirectory) throws IOException {
     var found = new ArrayList<CheckpointSnapshot>();
     if (!Files.isDirectory(machineDirectory)) {

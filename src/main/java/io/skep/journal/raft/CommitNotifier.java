@@ -8,31 +8,26 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Makes sure that the followers soon learn what was committed.
+ * Makes sure that Raft followers learn the leader's commit index promptly.
  *
- * <p>Usually the next log entry tells them. If none follows within a short time, the leader sends
- * an extra message. The delay saves most of these messages.
+ * <p>Usually the next log entry carries the index. If no entry follows within a short delay, the
+ * leader sends an extra heartbeat. The delay saves most of these heartbeats.
  */
 final class CommitNotifier {
-  /**
-   * A longer delay saves more messages if writes are infrequent; a shorter one makes writes visible
-   * earlier on followers.
-   */
+  /** A longer delay saves more heartbeats; a shorter one shows writes sooner on followers. */
   private static final long PATIENCE_MILLIS = 20;
 
   private static final long LONGEST_MILLIS = 5_000;
 
   private final JournalThreads threads;
+
+  /** Returns the local Raft member, or null while it is stopped. */
   private final Supplier<@Nullable ManagerGroup> running;
+
   private final AtomicBoolean planned = new AtomicBoolean();
   private final AtomicLong rounds = new AtomicLong();
   private volatile long committedAt;
 
-  /**
-   * Creates a notifier.
-   *
-   * @param running returns the current Raft member, or null
-   */
   CommitNotifier(JournalThreads threads, Supplier<@Nullable ManagerGroup> running) {
     this.threads = threads;
     this.running = running;
@@ -57,14 +52,17 @@ final class CommitNotifier {
     repeat(rounds.incrementAndGet(), PATIENCE_MILLIS);
   }
 
-  /** A follower that has not written the entry yet ignores the message, so it is sent again. */
+  /**
+   * Sends the commit index, and retries with backoff until all followers have it or a newer round
+   * starts. A follower that has not written the entry yet ignores the index.
+   */
   private void repeat(long round, long pause) {
     if (round == rounds.get() && tell() && pause < LONGEST_MILLIS) {
       threads.afterMillis(4 * pause, () -> repeat(round, 4 * pause));
     }
   }
 
-  /** Informs one follower at once. */
+  /** Sends one follower everything that is committed, without the delay. */
   void hurry(String follower) {
     var group = running.get();
     if (group != null) {
@@ -72,7 +70,7 @@ final class CommitNotifier {
     }
   }
 
-  /** Informs the followers that do not have the latest commit index yet; false if all have. */
+  /** Sends the commit index to the followers that lack it; returns false if none does. */
   private boolean tell() {
     var group = running.get();
     return group != null && group.tellCommitted();

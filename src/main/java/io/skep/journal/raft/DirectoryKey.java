@@ -8,7 +8,7 @@ import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.security.SecureRandom;
 
-/** The key of a journal without a swarm: 32 random bytes in a file that only its owner can read. */
+/** The encryption key of a journal without a swarm: 32 random bytes in an owner-only file. */
 final class DirectoryKey {
   static final int BYTES = PayloadKey.BYTES;
   private static final String FILE = "payload-1.key";

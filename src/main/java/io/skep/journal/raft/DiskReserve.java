@@ -9,9 +9,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Files of 1 MiB that only hold space on the journal's disk. They are deleted when the journal must
- * write to a full disk, a few at a time, since whatever has filled it may take what they free.
- * Thread-safe.
+ * Reserves space on the journal's disk with ballast files of 1 MiB. The files are deleted when the
+ * journal must write to a full disk, but only a few at a time, because the process that filled the
+ * disk may take the freed space. Thread-safe.
  */
 final class DiskReserve {
   static final int FILE_BYTES = 1 << 20;
@@ -19,10 +19,10 @@ final class DiskReserve {
   private static final Logger LOG = LoggerFactory.getLogger(DiskReserve.class);
   private static final long MOST_BYTES = 64L * FILE_BYTES;
 
-  /** So many files are taken at once, and from a disk that is nearly full. */
+  /** The number of files created in the first batch, even if the disk is nearly full. */
   private static final int FIRST_FILES = 16;
 
-  /** How long freed space must stay free. On a busy host, a writer needs a while to notice it. */
+  /** How long to watch whether another process takes freed space; a busy host reacts slowly. */
   private static final Duration OTHER_WRITER = Duration.ofMillis(1_500);
 
   private static final Duration POLL = Duration.ofMillis(100);
@@ -34,9 +34,10 @@ final class DiskReserve {
   private int files;
 
   /**
-   * Finds the files of an earlier process.
+   * Counts the ballast files that an earlier process has left.
    *
-   * @param leastFreeBytes how much must stay free beside the reserve, and its size up to 64 MiB
+   * @param leastFreeBytes the space that must stay free besides the reserve; also the size of the
+   *     reserve, up to 64 MiB
    */
   DiskReserve(Path dir, DiskSpace disk, long leastFreeBytes) {
     this.dir = dir;
@@ -52,7 +53,7 @@ final class DiskReserve {
     return dir.resolve(Integer.toString(number));
   }
 
-  /** Takes some more space, unless that would bring the disk close to its limit. */
+  /** Adds ballast files up to the target size, unless the disk would get close to its limit. */
   synchronized void grow() {
     try {
       while (files < wanted && disk.hasFree(mustStayFree())) {
@@ -73,10 +74,10 @@ final class DiskReserve {
   }
 
   /**
-   * Gives up as much as is needed to write so many bytes. Gives up only one file if another writer
-   * takes that at once.
+   * Deletes ballast files until {@code bytes} can be written. Stops after one file if another
+   * process immediately takes the freed space.
    *
-   * @return whether there is enough space now
+   * @return whether there is enough space
    */
   synchronized boolean provide(long bytes) {
     long missing = bytes - disk.writable(bytes);

@@ -10,11 +10,11 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Checks the free space on the journal's disk. Writes must leave a reserve. */
+/** Checks the free space on the journal's disk, and recognizes full-disk errors. */
 final class DiskSpace {
   private static final Logger LOG = LoggerFactory.getLogger(DiskSpace.class);
 
-  /** The additional free space that is needed before writes resume: one file of the Raft log. */
+  /** The extra free space needed before writes resume: one segment of the Raft log. */
   static final long RESUME_BYTES = 4L << 20;
 
   private static final int PROBE_BLOCK = 64 << 10;
@@ -26,7 +26,7 @@ final class DiskSpace {
   private final Path dir;
   private final long reserveBytes;
 
-  /** Kept, as finding it reads the table of all mounts. */
+  /** Cached, because looking it up reads the whole mount table. */
   private volatile @Nullable FileStore store;
 
   DiskSpace(Path dir, long reserveBytes) {
@@ -40,8 +40,8 @@ final class DiskSpace {
   }
 
   /**
-   * Whether there is enough space to resume writing. It needs more space than to continue, so that
-   * writes do not stop again at once.
+   * Whether there is enough space to resume writing. The threshold is higher than that of {@link
+   * #isEnough}, so that writes do not stop again immediately.
    */
   boolean isEnoughToResume() {
     return hasFree(reserveBytes + RESUME_BYTES);
@@ -52,7 +52,7 @@ final class DiskSpace {
     return isRefusal(error) || !isEnough();
   }
 
-  /** Whether the disk has refused a write, and may accept it later: it is full or read-only. */
+  /** Whether an error reports a full or read-only disk, which may accept the write later. */
   static boolean isRefusal(Throwable error) {
     for (Throwable at = error; at != null; at = at.getCause()) {
       var message = at.getMessage();
@@ -67,7 +67,7 @@ final class DiskSpace {
     return error.contains(READ_ONLY);
   }
 
-  /** Returns the system's words for why this disk refuses writes, or has just done so. */
+  /** Probes why writes fail, and returns the error text of ENOSPC or EROFS. */
   String refusal() {
     Path probe = dir.resolve("probe");
     try {
@@ -81,8 +81,8 @@ final class DiskSpace {
   }
 
   /**
-   * Returns how many of these bytes can be written, by trying. The free space says nothing about
-   * quotas, inodes, a read-only disk or what is left for root.
+   * Returns how many of {@code bytes} can be written, by writing a probe file. The reported free
+   * space ignores quotas, inodes, a read-only disk and the blocks reserved for root.
    */
   long writable(long bytes) {
     Path probe = dir.resolve("probe");

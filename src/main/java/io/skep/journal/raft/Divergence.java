@@ -6,16 +6,16 @@ import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
 
 /**
- * Finds that a leader's log lacks entries that this member has applied.
+ * Detects that a leader's Raft log is missing entries that this member has applied.
  *
- * <p>Raft rules that out while every member remembers what it has confirmed. A manager that was put
- * back to a snapshot does not, and can elect a leader together with one that lags. Ratis would then
- * append that leader's entries to a store with a different past.
+ * <p>Raft rules this out as long as every member remembers what it has acknowledged. A manager that
+ * was restored from a disk snapshot does not, and can elect a leader together with a lagging one.
+ * Ratis would then append that leader's entries to a store with a different history.
  */
 final class Divergence {
   private Divergence() {}
 
-  /** Whether the request contradicts the store. Its leader must not be a deposed one. */
+  /** Whether the request contradicts the store. Only meaningful if the leader is current. */
   static boolean isShownBy(AppendEntriesRequestProto request, StoreState store) {
     var previous = request.getPreviousLog();
     return (request.hasPreviousLog()
@@ -27,19 +27,22 @@ final class Divergence {
                         || hasSecondLeader(entry, store));
   }
 
-  /** Whether another member has opened this leader's term. A heartbeat is enough to show that. */
+  /** Whether the log shows another leader for the request's term. Works for heartbeats too. */
   static boolean isShownBy(AppendEntriesRequestProto request, TermOpened opened) {
     return request.getLeaderTerm() == opened.term()
         && !request.getServerRequest().getRequestorId().toStringUtf8().equals(opened.node());
   }
 
-  /** Terms never fall along one log. */
+  /** Whether an entry and the last applied one break the rule that terms never decrease. */
   private static boolean isOutOfOrder(long term, long index, StoreState store) {
     return (index <= store.appliedIndex() && term > store.appliedTerm())
         || (index >= store.appliedIndex() && term < store.appliedTerm());
   }
 
-  /** A member that has forgotten its vote lets a term be won twice. */
+  /**
+   * Whether the entry comes from another process than the leader that started the store's current
+   * term. A term can have two leaders if a member has forgotten its vote.
+   */
   private static boolean hasSecondLeader(LogEntryProto entry, StoreState store) {
     if (entry.getTerm() != store.openTerm() || !entry.hasStateMachineLogEntry()) {
       return false;

@@ -1,12 +1,12 @@
 package io.skep.journal.raft;
 
 /**
- * A summary of an entity, which can be read without its events.
+ * The latest sequence numbers of a persistent entity, stored apart from its events.
  *
- * @param highest the highest sequence number ever written, kept after deletes; 0 for none
+ * @param highest the highest sequence number ever written, retained after deletes; 0 for none
  * @param deletedTo recovery ignores events up to this sequence number; 0 for none
  * @param newestSnapshot the highest sequence number of a snapshot that may exist; 0 for none
- * @param isShortened whether some of its events have moved to an archive; stored only if so
+ * @param isShortened whether some events have moved to an archive; serialized only if true
  */
 record EntityHead(long highest, long deletedTo, long newestSnapshot, boolean isShortened) {
   static final EntityHead NONE = new EntityHead(0, 0, 0, false);

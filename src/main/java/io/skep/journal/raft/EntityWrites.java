@@ -12,12 +12,12 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
-/** Writes the events of entities, and knows for which a write is under way. Thread-safe. */
+/** Writes the events of entities, and tracks each entity's write in flight. Thread-safe. */
 final class EntityWrites {
   private final RaftJournal journal;
   private final Map<String, CompletableFuture<?>> underWay = new ConcurrentHashMap<>();
 
-  /** Tells a repeated write from that of another writer; see {@link Applier#settled}. */
+  /** The prefix of writer ids, which distinguish a retried write from another writer's. */
   private final String writer = UUID.randomUUID().toString();
 
   private final AtomicLong begun = new AtomicLong();
@@ -26,7 +26,7 @@ final class EntityWrites {
     this.journal = journal;
   }
 
-  /** The last write of an entity, unless it has ended. */
+  /** Returns the entity's latest write if that is still in flight, otherwise null. */
   @Nullable CompletableFuture<?> underWay(String persistenceId) {
     return underWay.get(persistenceId);
   }
@@ -38,9 +38,14 @@ final class EntityWrites {
     return done.whenComplete((result, error) -> underWay.remove(operation.persistenceId(), done));
   }
 
-  /** See {@link SwarmJournal#begin}. */
+  /**
+   * Writes the first events of a new entity without starting its actor. Returns empty, and writes
+   * nothing, if the entity has events or an actor, or if the journal has not caught up. See {@link
+   * SwarmJournal#begin}.
+   */
   Optional<CompletionStage<?>> begin(
       String persistenceId, List<?> events, BooleanSupplier hasNoActor) {
+    // The claim counts as a write in flight, so an actor that starts now waits to recover.
     CompletableFuture<Void> claim = new CompletableFuture<>();
     if (!journal.caughtUp().isDone() || underWay.putIfAbsent(persistenceId, claim) != null) {
       return Optional.empty();

@@ -1,9 +1,9 @@
 package io.skep.journal.raft;
 
 /**
- * The part of an event that is stored in a log entry; its sequence number follows from the entry.
+ * An event as stored in a Raft log entry, without its entity and sequence number.
  *
- * @param writtenAt milliseconds since 1970 by the writer's clock
+ * @param writtenAt epoch milliseconds, by the writer's clock
  * @param adapterManifest the manifest from a Pekko event adapter, usually empty
  */
 record EventBody(long writtenAt, String adapterManifest, PayloadBody payload) {

@@ -7,7 +7,10 @@ import io.skep.journal.StoredEvent;
 import io.skep.journal.TermOpened;
 import java.time.Instant;
 
-/** Converts stored rows to events. Payloads are decrypted and deserialized only when needed. */
+/**
+ * Converts stored rows to events, decrypting and deserializing payloads only on demand. The payload
+ * of {@link TermOpened}, the marker of a new Raft term, is not encrypted.
+ */
 final class EventReader {
   private final PayloadCipher cipher;
   private final PayloadCodec codec;

@@ -6,14 +6,15 @@ import io.skep.journal.TermOpened;
 import java.util.UUID;
 
 /**
- * An event in the store. Its index is the key.
+ * An event as stored in RocksDB, where its log index is the key.
  *
- * @param term the term in which it was written
- * @param writer identifies the instance of the persistent actor that wrote it
+ * @param term the Raft term in which the event was written
+ * @param writer identifies the instance of the persistent actor that wrote the event
  */
 record EventRow(long term, String persistenceId, long sequenceNr, String writer, EventBody body) {
   private static final int FORMAT = 1;
 
+  /** Creates the unencrypted marker event with which a leader process starts its term. */
   static EventRow termOpened(TermOpened opened, long sequenceNr, UUID opener, long writtenAt) {
     var bytes = new ByteWriter(64).varLong(opened.term()).string(opened.node()).toBytes();
     return new EventRow(
@@ -25,7 +26,7 @@ record EventRow(long term, String persistenceId, long sequenceNr, String writer,
             writtenAt, "", new PayloadBody(TermOpened.SERIALIZER_ID, "TermOpened/1", bytes)));
   }
 
-  /** Returns the same event with only the digest of its payload. */
+  /** Returns a copy whose payload is replaced by its digest, and which has no writer. */
   EventRow emptied(byte[] digest) {
     var old = body.payload();
     var payload = new PayloadBody(old.serializerId(), old.manifest(), EmptiedPayload.of(digest));
@@ -33,7 +34,7 @@ record EventRow(long term, String persistenceId, long sequenceNr, String writer,
     return new EventRow(term, persistenceId, sequenceNr, "", left);
   }
 
-  /** The place that an event's payload is bound to by the cipher. */
+  /** The associated data for the cipher, which ties a ciphertext to its event. */
   static String place(String persistenceId, long sequenceNr) {
     return persistenceId + '#' + sequenceNr;
   }

@@ -22,21 +22,22 @@ import org.rocksdb.WriteBatch;
 import org.rocksdb.WriteOptions;
 
 /**
- * Stores the events, the entities' heads and their snapshots on this manager's disk.
+ * Stores the events, the entities' latest sequence numbers ("heads") and their snapshots on this
+ * manager's disk.
  *
- * <p>Uses RocksDB without its write-ahead log, as the Raft log has the same function. Each batch is
- * written and flushed together with the Raft index of its entry. So after a crash the store is in
- * the state after some entry, and Raft applies the later ones again. Reads are thread-safe; only
+ * <p>Uses RocksDB without its write-ahead log, because the Raft log serves that purpose. Each batch
+ * is written and flushed together with the Raft index of its entry. So after a crash the store is
+ * in the state after some entry, and Raft applies the later ones again. Reads are thread-safe; only
  * one thread may write.
  */
 final class EventStore implements AutoCloseable {
-  /** How many events are compacted before others can close or replace the files. */
+  /** Events per compaction step. The files can be closed or replaced between two steps. */
   private static final long COMPACTED_TOGETHER = 200_000;
 
-  /** Events of more bytes are large. The others are bounded by their number. */
+  /** Only events above this size count towards the byte limit of {@link #eventsAfter}. */
   static final int LARGE = 8 << 10;
 
-  /** A page ends after this many bytes of large events, so that it does not fill the heap. */
+  /** The byte limit of a page of events, so that large events do not fill the heap. */
   private static final long PAGE_BYTES = 4 << 20;
 
   private final Path directory;
@@ -64,9 +65,8 @@ final class EventStore implements AutoCloseable {
   }
 
   /**
-   * Closes and opens the files, after an error from which RocksDB cannot recover by itself.
-   *
-   * <p>Data that was not flushed yet is lost, so the store is in the state after an earlier entry.
+   * Closes and reopens the database, after an error from which RocksDB cannot recover. Unflushed
+   * data is lost, so the store returns to the state after an earlier entry.
    */
   void reopen() throws IOException {
     reopen(() -> {});
@@ -95,17 +95,15 @@ final class EventStore implements AutoCloseable {
     }
   }
 
-  /** An operation on the files while they are closed. */
   private interface Exchange {
     void run() throws IOException;
   }
 
-  /** Whether the disk was full when the files were opened, so that they take no writes. */
+  /** Whether the database was opened read-only because the disk was full. */
   boolean isReadOnly() {
     return reading(() -> files.isReadOnly());
   }
 
-  /** The progress of the store. */
   StoreState state() {
     var bytes = get(StoreFiles::meta, StoreKeys.STATE);
     return bytes == null ? StoreState.EMPTY : StoreState.of(bytes);
@@ -121,9 +119,7 @@ final class EventStore implements AutoCloseable {
     return Optional.ofNullable(get(StoreFiles::events, StoreKeys.event(index))).map(EventRow::of);
   }
 
-  /**
-   * The index of an entity's event in the log, or 0 if there is no event with this sequence number.
-   */
+  /** The log index of an entity's event, or 0 if no event has this sequence number. */
   long indexOf(String persistenceId, long sequenceNr) {
     var bytes = get(StoreFiles::replay, StoreKeys.numbered(persistenceId, sequenceNr));
     return bytes == null ? 0 : new ByteReader(bytes).varLong();
@@ -151,10 +147,7 @@ final class EventStore implements AutoCloseable {
         });
   }
 
-  /**
-   * An entity's events with sequence numbers from {@code from} to {@code to}, both inclusive, in
-   * order. They are read a page at a time.
-   */
+  /** Streams an entity's events in order, a page at a time. Both bounds are inclusive. */
   Stream<IndexedRow> eventsOf(String persistenceId, long from, long to) {
     return Pages.stream(
         () -> pageOf(persistenceId, from, to),
@@ -184,7 +177,7 @@ final class EventStore implements AutoCloseable {
         });
   }
 
-  /** Starts a change. It becomes visible with {@link StoreChange#commit}. */
+  /** Starts a write batch, which becomes visible with {@link StoreChange#commit}. */
   StoreChange change() {
     return new StoreChange(this, files);
   }
@@ -242,7 +235,7 @@ final class EventStore implements AutoCloseable {
 
   /**
    * Rewrites the files without the rows that were replaced or deleted, which takes about a second
-   * for 100 MB. Other uses of the store wait only if it is closed or replaced meanwhile.
+   * per 100 MB. Other calls are blocked only if the store is closed or replaced in the meantime.
    */
   void compact() {
     var state = state();
@@ -257,7 +250,7 @@ final class EventStore implements AutoCloseable {
     }
   }
 
-  /** Compacts some events, or all of another family if the index is negative. */
+  /** Compacts a range of event indexes, or the whole column family if {@code from} is negative. */
   private boolean compacted(ColumnFamilyHandle family, long from, long until) {
     try {
       if (from < 0) {
@@ -318,6 +311,5 @@ final class EventStore implements AutoCloseable {
     return new StoreFailedException(what + " (" + directory + ")", cause);
   }
 
-  /** An event and its index in the log. */
   record IndexedRow(long index, EventRow row) {}
 }

@@ -17,23 +17,27 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Combines all waiting writes into one Raft entry.
+ * Group commit: combines all waiting writes into one Raft entry.
  *
  * <p>At most two entries are in flight: with one, the log would be idle while an entry is applied;
- * with more, the entries would be small. The second must be worth it, since an entry costs the
- * managers more than many small writes in it. If an entry has no result, for example because
- * leadership was lost or the member stopped, its writes are retried in their original order. If
- * they were committed after all, the state machine recognizes them by their sequence numbers. A
- * write only fails if another process has opened a newer term, if the journal is unavailable, or if
- * it is too large for an entry.
+ * with more, the entries would be small. The second is sent only if enough bytes are waiting,
+ * because the overhead of an entry exceeds that of many small writes.
+ *
+ * <p>If an entry gets no result, for example because leadership was lost or the member stopped, its
+ * writes are retried in their original order. If they were committed after all, the state machine
+ * recognizes them by their sequence numbers.
+ *
+ * <p>A leader "opens" its term with a marker entry. A write fails only if another process has
+ * opened a newer term (the write is "fenced"), if the journal is unavailable, or if it is too large
+ * for an entry.
  */
 final class GroupCommit {
   private static final int ENTRIES_UNDER_WAY = 2;
   private static final long RETRY_MILLIS = 50;
 
   /**
-   * The most bytes of writes in one entry; the rest is left for headers. Ratis answers a larger
-   * entry by giving up the leadership, and would do so again at each retry.
+   * The maximum size of the writes in one entry, which leaves space for headers. A larger entry
+   * makes Ratis step down as the leader, and would do so again at each retry.
    */
   static final int LARGEST = GroupConfig.LARGEST_ENTRY - 4_096;
 
@@ -63,7 +67,7 @@ final class GroupCommit {
    *
    * @param entryBytes the maximum size of an entry, unless a single write is larger
    * @param waitingBytes the maximum size of all waiting writes; more are refused as overload
-   * @param overlapBytes how much must wait for a second entry to be sent while one is in flight
+   * @param overlapBytes how many bytes must be waiting before a second entry is sent
    */
   record Limits(int entryBytes, long waitingBytes, int overlapBytes) {}
 
@@ -73,7 +77,7 @@ final class GroupCommit {
       Function<byte[], CompletableFuture<List<OperationResult>>> log,
       List<PendingWrite> writes) {}
 
-  /** Submits an operation. The stage completes on the thread that applies the log. */
+  /** Submits an operation. The future completes on the thread that applies the log. */
   CompletableFuture<OperationResult> offer(byte[] operation) {
     var done = new CompletableFuture<OperationResult>();
     synchronized (this) {
@@ -89,10 +93,10 @@ final class GroupCommit {
   }
 
   /**
-   * Starts to write, after this process has opened a term.
+   * Starts writing, after this process has opened a term.
    *
-   * @param unbroken whether this process has also opened the previous term. Only then may writes
-   *     from before the new term be retried, since their writers' state is still valid
+   * @param unbroken whether this process also opened the previous term. Only then may writes from
+   *     before the new term be retried, because their writers' state is still valid
    */
   void open(
       long term,
@@ -117,8 +121,8 @@ final class GroupCommit {
   }
 
   /**
-   * Called before this process opens a term. Writes that are refused because of this term are not
-   * from another leader, and may be retried.
+   * Called before this process opens a term. Holds all writes, and remembers the term so that the
+   * writes which it fences are retried instead of failed.
    */
   synchronized void opening(long term) {
     log = null;
@@ -131,8 +135,8 @@ final class GroupCommit {
   }
 
   /**
-   * Fails all writes, because another process has opened a newer term. All earlier entries have
-   * been applied, so a write was either committed by now or never will be.
+   * Ends all writes, because another process has opened a newer term. All earlier entries have been
+   * applied, so a write is either committed already or never will be, and then fails.
    *
    * @param settled returns the result of an operation that was committed
    */
@@ -174,7 +178,7 @@ final class GroupCommit {
             .toArray(CompletableFuture[]::new));
   }
 
-  /** How long the oldest write has been waiting for its result; zero if none does. */
+  /** How long the oldest write has been waiting for its result; zero if there is none. */
   synchronized Duration longestWait() {
     long now = System.nanoTime();
     return Duration.ofNanos(all().mapToLong(write -> now - write.offeredAt()).max().orElse(0));
@@ -214,7 +218,7 @@ final class GroupCommit {
     return null;
   }
 
-  /** Submits entries. Runs on one thread at a time, and without holding the lock. */
+  /** Submits waiting writes. Runs on one thread at a time, without holding the lock. */
   private void pump() {
     synchronized (this) {
       if (pumping) {
@@ -273,8 +277,8 @@ final class GroupCommit {
       more = !waiting.isEmpty();
     }
     if (more) {
-      // This thread applies the log. Submitting here could block on something that only it can
-      // free.
+      // This thread applies the log. Submitting here could block on a resource that only this
+      // thread releases.
       thread.execute(this::pump);
     }
     for (int i = 0; i < writes.size(); i++) {
@@ -283,7 +287,7 @@ final class GroupCommit {
   }
 
   /**
-   * Whether a write must be retried: it was refused because this process itself has opened a newer
+   * Whether a write must be retried: it was rejected because this process itself has opened a newer
    * term, or because an earlier write of the same entity is still to be retried.
    */
   private boolean mustRepeat(PendingWrite write, OperationResult operationResult) {
@@ -294,6 +298,7 @@ final class GroupCommit {
     };
   }
 
+  /** Whether no other process has been the leader since the write was submitted. */
   private boolean holds(PendingWrite write) {
     return write.term() == 0 || write.term() >= unbrokenSince;
   }

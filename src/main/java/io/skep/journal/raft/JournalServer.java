@@ -20,21 +20,24 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Runs the journal's Raft member. Opens a term after an election, monitors the disk, and restarts
- * the member when a full disk has space again.
+ * Runs the journal's Raft member (a Ratis server). Enables writes after an election, monitors the
+ * disk, and restarts the member when a full disk has space again.
  *
- * <p>All decisions are made on one thread; callbacks from Ratis are passed on to it.
+ * <p>All decisions are made on the journal's main thread; callbacks from Ratis are passed on to
+ * that thread.
  */
 final class JournalServer implements JournalStateMachine.Listener, AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(JournalServer.class);
 
+  /** How many bytes must be waiting before a second Raft entry is sent in parallel. */
   private static final int OVERLAP_BYTES = 32 * 1024;
+
   private static final long HAND_OVER_MILLIS = 1_500;
 
-  /** What a start of the member writes: a file of the Raft log, and a few small ones. */
+  /** The disk space needed to start the member: a log segment and a few small files. */
   private static final long START_BYTES = 6L << 20;
 
-  /** The same if the store has failed, which must then write all that it had in memory. */
+  /** The space needed to restart after a store failure, when the store must flush its memory. */
   private static final long FLUSH_BYTES = 40L << 20;
 
   private static final long ROOM_MILLIS = 10_000;
@@ -93,9 +96,7 @@ final class JournalServer implements JournalStateMachine.Listener, AutoCloseable
             config.node(), incarnation, commit, applier, threads, () -> group, this::mayWrite);
   }
 
-  /**
-   * Starts the member. On a full disk, a journal that exists starts without it, and tries later.
-   */
+  /** Starts the member. On a full disk, an existing journal opens anyway and retries later. */
   void start(boolean isNew) throws IOException {
     try {
       if (!disk.isEnough()) {
@@ -121,7 +122,10 @@ final class JournalServer implements JournalStateMachine.Listener, AutoCloseable
     }
   }
 
-  /** See {@link io.skep.journal.SwarmJournal#makeRoom}. */
+  /**
+   * Lets a journal with a full disk write a little from its disk reserve, for a request that may
+   * free space. See {@link io.skep.journal.SwarmJournal#makeRoom}.
+   */
   CompletionStage<Void> makeRoom() {
     if (!config.reserves() || (unavailable == null && disk.isEnough())) {
       return CompletableFuture.completedStage(null);
@@ -137,7 +141,7 @@ final class JournalServer implements JournalStateMachine.Listener, AutoCloseable
           watch();
           awaitRoom(done);
         });
-    // The request must not go on on the journal's thread.
+    // Asynchronous, so that the caller does not continue on the journal's main thread.
     return done.thenRunAsync(() -> {});
   }
 
@@ -172,15 +176,11 @@ final class JournalServer implements JournalStateMachine.Listener, AutoCloseable
     return Optional.ofNullable(unavailable);
   }
 
-  /**
-   * Completes when all acknowledged events have been applied here. Entities must not recover
-   * before.
-   */
+  /** Completes when all acknowledged events are applied here, so that entities may recover. */
   CompletableFuture<Void> caughtUp() {
     return term.caughtUp();
   }
 
-  /** The queue for writes. */
   GroupCommit commit() {
     return commit;
   }
@@ -194,7 +194,7 @@ final class JournalServer implements JournalStateMachine.Listener, AutoCloseable
     }
   }
 
-  /** The size of the store, without removed payloads that still take space. */
+  /** The size of the store, without deleted payloads that await compaction. */
   long storedBytes() {
     return Math.max(0, store.bytes() + store.unflushedBytes() - checkpoints.unused());
   }
@@ -203,7 +203,6 @@ final class JournalServer implements JournalStateMachine.Listener, AutoCloseable
     return Math.max(0, store.bytes() - checkpoints.unused());
   }
 
-  /** Informs the followers about commits. */
   CommitNotifier news() {
     return news;
   }
@@ -271,7 +270,7 @@ final class JournalServer implements JournalStateMachine.Listener, AutoCloseable
   }
 
   /**
-   * Stops the Raft member after a failure. It can no longer write but would still respond to the
+   * Stops the Raft member after a failure. A member that cannot write would still respond to the
    * leader, which would count it for the majority and wait for it at each write.
    */
   private void endBroken() {
@@ -338,6 +337,7 @@ final class JournalServer implements JournalStateMachine.Listener, AutoCloseable
     }
   }
 
+  /** Whether the small write allowance for a nearly full disk is not used up yet. */
   private boolean mayWriteLittle() {
     return config.reserves() && lowSpace.mayWrite(checkpoints.loggedInAll());
   }
@@ -395,7 +395,7 @@ final class JournalServer implements JournalStateMachine.Listener, AutoCloseable
 
   private void resume() {
     if (managers.leader().filter(leader -> !leader.equals(config.node())).isPresent()) {
-      // Another manager accepts writes now. This one checks the disk again when it opens a term.
+      // Another manager is the leader. This one checks the disk again when it is elected.
       unavailable = null;
     }
     term.elected();

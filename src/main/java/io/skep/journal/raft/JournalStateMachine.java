@@ -28,11 +28,11 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The Ratis state machine of the journal. Passes entries to the {@link Applier} in log order and
- * informs the {@link Listener} about the state of this member.
+ * notifies the {@link Listener} about the state of this member.
  *
  * <p>A new instance is created for each start of the Raft server. If an entry cannot be applied,
- * the server stops, since continuing would leave a gap. After a restart the store may be ahead of
- * the last checkpoint; entries that it already has are skipped.
+ * the server stops, because continuing would leave a gap. After a restart the store may be ahead of
+ * the last checkpoint (Raft snapshot); entries that the store already has are skipped.
  */
 final class JournalStateMachine extends BaseStateMachine {
   private final Applier applier;
@@ -47,7 +47,7 @@ final class JournalStateMachine extends BaseStateMachine {
     this.listener = listener;
   }
 
-  /** Is notified of changes; must not block. */
+  /** Callbacks for changes of this member's state. They must not block. */
   interface Listener {
     /** These events are in the store and can be read. */
     void applied(java.util.List<EventStore.IndexedRow> events);
@@ -58,10 +58,7 @@ final class JournalStateMachine extends BaseStateMachine {
     /** This member is no longer the leader. */
     void deposed();
 
-    /**
-     * A checkpoint from the leader was installed in the store. It contains events that were not
-     * passed to {@link #applied}.
-     */
+    /** A checkpoint from the leader was installed. Its events bypassed {@link #applied}. */
     void installed();
 
     /** The leader or the members may have changed. */
@@ -70,7 +67,7 @@ final class JournalStateMachine extends BaseStateMachine {
     /** This member was removed from the group and has stopped. */
     void removed();
 
-    /** The leader lacks entries that the store has. None of its entries are taken. */
+    /** The leader is missing entries that the store has, so its entries are rejected. */
     void diverged();
 
     /** The disk of the Raft log or the store has failed. No more entries are applied. */
@@ -90,9 +87,12 @@ final class JournalStateMachine extends BaseStateMachine {
             });
   }
 
-  /** Whether Ratis may see a request of a leader; false for good after a {@link Divergence}. */
+  /**
+   * Whether to pass a leader's request on to Ratis. Always false once a leader was found to be
+   * missing entries that this member has applied (see {@link Divergence}).
+   */
   boolean mayAppend(AppendEntriesRequestProto request) {
-    // The store is read first: a leader of the term that is read after it has all its entries.
+    // Read the store before the term: a leader of that term or later must have all stored entries.
     if (!hasDiverged
         && (Divergence.isShownBy(request, applier.state()) || isSecondLeader(request))
         && request.getLeaderTerm() >= currentTerm()) {
@@ -102,6 +102,7 @@ final class JournalStateMachine extends BaseStateMachine {
     return !hasDiverged;
   }
 
+  /** Whether the store records another leader for the request's term. */
   private boolean isSecondLeader(AppendEntriesRequestProto request) {
     try {
       if (opened.term() != applier.state().openTerm()) {
@@ -109,7 +110,7 @@ final class JournalStateMachine extends BaseStateMachine {
       }
       return Divergence.isShownBy(request, opened);
     } catch (StoreFailedException | EventUnreadableException | JournalUnavailableException e) {
-      return false; // The next entry shows it too.
+      return false; // The leader's next entry would reveal the divergence too.
     }
   }
 
@@ -153,10 +154,7 @@ final class JournalStateMachine extends BaseStateMachine {
     }
   }
 
-  /**
-   * Called when Ratis has received a checkpoint from the leader. No entries are applied until it is
-   * installed.
-   */
+  /** Called when Ratis has received a checkpoint; no entries are applied until it is installed. */
   @Override
   public void pause() {
     getLifeCycle().transition(LifeCycle.State.PAUSING);
@@ -181,10 +179,7 @@ final class JournalStateMachine extends BaseStateMachine {
     listener.installed();
   }
 
-  /**
-   * Returns the index of the latest checkpoint, up to which Ratis purges the log. Checkpoints are
-   * created on another thread.
-   */
+  /** Returns the index of the latest background checkpoint, up to which Ratis purges the log. */
   @Override
   public long takeSnapshot() {
     var newest = checkpoints.newest();
@@ -225,7 +220,7 @@ final class JournalStateMachine extends BaseStateMachine {
     listener.groupChanged();
   }
 
-  /** Ratis stops the whole server when it is closed, but only the member when it was removed. */
+  /** Ratis passes {@code allServer} as true on close, and as false if the member was removed. */
   @Override
   public void notifyServerShutdown(RoleInfoProto role, boolean allServer) {
     if (!allServer) {

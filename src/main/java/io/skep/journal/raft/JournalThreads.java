@@ -9,7 +9,7 @@ import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The threads of a journal. */
+/** The three single-threaded executors of the Raft journal. */
 final class JournalThreads implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(JournalThreads.class);
 
@@ -25,12 +25,11 @@ final class JournalThreads implements AutoCloseable {
     return main;
   }
 
-  /** The thread that creates checkpoints. */
   ExecutorService checkpoints() {
     return checkpoints;
   }
 
-  /** The thread that submits entries when the thread that applies the log must not do so. */
+  /** Submits Raft entries for the thread that applies the log, which must not block. */
   ExecutorService commits() {
     return commits;
   }

@@ -15,9 +15,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Manages this manager's leadership: opens a term in the log after an election, and ends it.
+ * Tracks this manager's Raft leadership. After an election it "opens" the term: it commits a marker
+ * entry that fences the writes of earlier leaders, and then enables writes.
  *
- * <p>Callbacks from Ratis run on its own threads and may be outdated when they are handled. So
+ * <p>Callbacks from Ratis run on Ratis's threads and may be outdated when they are handled. So
  * after each callback, and before this manager acts as the leader, the current state is read from
  * Ratis again on the journal's main thread.
  */
@@ -39,9 +40,11 @@ final class LeaderTerm implements AutoCloseable {
   private long triedAt = System.nanoTime();
 
   /**
-   * @param threads of the journal
-   * @param running returns the current Raft member, or null
-   * @param mayWrite called when a term is open: whether there is enough disk space for writes
+   * Creates the tracker, initially without leadership.
+   *
+   * @param incarnation identifies this process in log entries
+   * @param running returns the local Raft member, or null while it is stopped
+   * @param mayWrite whether there is enough disk space; checked when a term has been opened
    */
   LeaderTerm(
       String node,
@@ -77,8 +80,8 @@ final class LeaderTerm implements AutoCloseable {
   }
 
   /**
-   * Opens a term if this member has been the leader for a while without one. This can happen if a
-   * callback came late and ended the wrong term. Called periodically on the main thread.
+   * Opens a term if this member has been the leader for a while without one, which happens if a
+   * late callback ended the wrong term. Called periodically on the main thread.
    */
   void look() {
     var group = running.get();
@@ -95,11 +98,11 @@ final class LeaderTerm implements AutoCloseable {
   void deposed() {
     commit.hold();
     behind();
-    // A term that is just being opened must not become active.
+    // Check again later, so that a term which is just being opened does not stay active.
     threads.later(this::endUnlessLeading);
   }
 
-  /** Records that the store may lack committed entries or must be reloaded. */
+  /** Gives up readiness, because the store may lack committed entries or must be reloaded. */
   void behind() {
     if (caughtUp.isDone()) {
       caughtUp = new CompletableFuture<>();
@@ -107,7 +110,7 @@ final class LeaderTerm implements AutoCloseable {
     leadership.lost();
   }
 
-  /** Called after entries were applied. One of them may be another process's new term. */
+  /** Called after entries were applied. Fences local writes if another process opened a term. */
   void applied() {
     var state = applier.state();
     if (state.openTerm() == appliedTerm) {
@@ -154,6 +157,7 @@ final class LeaderTerm implements AutoCloseable {
     }
     if (outcomes != null && outcomes.getFirst() instanceof OperationResult.Done done) {
       if (mayWrite.getAsBoolean()) {
+        // The result is 1 if this process also opened the previous term.
         commit.open(term, done.index() == 1, entry -> OperationResult.of(group.submit(entry)));
       }
       caughtUp.complete(null);

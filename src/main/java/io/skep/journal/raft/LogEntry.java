@@ -7,12 +7,12 @@ import java.util.List;
 import java.util.UUID;
 
 /**
- * A Raft entry: operations that were submitted at the same time, in one term.
+ * A Raft log entry: a batch of journal operations, and its binary encoding.
  *
  * <p>The format is described in {@code docs/dev/storage-format.md}; its first byte is the version.
  *
- * @param term the term of the writers
- * @param incarnation identifies the process that created the entry
+ * @param term the Raft term in which the operations were submitted
+ * @param incarnation a random id of the process that created the entry
  */
 record LogEntry(long term, UUID incarnation, List<Operation> operations) {
   static final int VERSION = 1;
@@ -25,7 +25,7 @@ record LogEntry(long term, UUID incarnation, List<Operation> operations) {
   private static final int EMPTY_EVENTS = 7;
   private static final int REMOVE_EVENTS = 8;
 
-  /** The maximum size of the part before the operations. */
+  /** The maximum size of the header, which precedes the operations. */
   static final int HEADER_BYTES = 40;
 
   static byte[] encode(long term, UUID incarnation, List<byte[]> operations) {
@@ -51,7 +51,7 @@ record LogEntry(long term, UUID incarnation, List<Operation> operations) {
     return new LogEntry(header.term(), header.incarnation(), operations);
   }
 
-  /** Returns an entry without its operations; {@link #HEADER_BYTES} of it are enough. */
+  /** Decodes an entry without its operations, from at most {@link #HEADER_BYTES} bytes. */
   static LogEntry decodeHeader(byte[] bytes) {
     return readHeader(new ByteReader(bytes));
   }

@@ -3,24 +3,28 @@ package io.skep.journal.raft;
 import java.util.concurrent.TimeUnit;
 
 /**
- * What a journal may still do while its disk is nearly full. It writes a little more, which fits
- * into the file that the Raft log has allocated, and then stops. The rest of that file and the
- * {@link DiskReserve} are kept for a daemon's start and for requests that may free space, so that
- * neither a crash loop nor a client can use them up before the operator comes.
+ * Limits what a journal may do while its disk is nearly full. The journal gets a small write
+ * allowance, which fits into the preallocated segment of the Raft log, and then stops. The rest of
+ * that segment and the {@link DiskReserve} are saved for daemon starts and for cleanup requests
+ * (which may free space, such as removing a service), so that neither a crash loop nor a client can
+ * use them up before an operator intervenes.
  *
  * <p>Used on the journal's main thread.
  */
 final class LowSpace {
-  /** Enough to record that the disk is full, and for a quiet swarm to go on. */
+  /** Enough to record that the disk is full, and for an idle swarm to keep running. */
   private static final long UNASKED_BYTES = 256 << 10;
 
   /** Enough to stop and remove a thousand tasks. */
   private static final long ASKED_BYTES = 1 << 20;
 
-  /** Another writer may take the space that was freed for a start of the Raft member. */
+  /** More than one, because another process may take the space freed for starting the member. */
   private static final int STARTS = 3;
 
-  /** A new term needs a new file of the Raft log, so an election can stop a full majority. */
+  /**
+   * Restarts without a cleanup request. They are needed because each new term allocates a log
+   * segment, so an election can stop a majority whose disks are full.
+   */
   private static final int UNASKED_STARTS = 2;
 
   private static final long FIRST_PAUSE = TimeUnit.SECONDS.toNanos(2);
@@ -32,7 +36,7 @@ final class LowSpace {
   private long pause;
   private long offeredAt;
 
-  /** Whether a leader may write, after so many bytes were logged by this process. */
+  /** Whether a leader still has allowance, given the total bytes this process has logged. */
   boolean mayWrite(long logged) {
     if (writesUntil < 0) {
       writesUntil = logged + allowance;
@@ -41,8 +45,8 @@ final class LowSpace {
   }
 
   /**
-   * Allows more, for a request that may free space. It counts from the next write, as a member that
-   * is started for the request reads its log again first.
+   * Grants a larger allowance for a cleanup request. The allowance counts from the next write,
+   * because a member that is started for the request replays its log first.
    */
   void asked() {
     allowance = ASKED_BYTES;
@@ -50,7 +54,7 @@ final class LowSpace {
     starts = STARTS;
   }
 
-  /** Whether the reserve may be used to start the Raft member; counts that start. */
+  /** Uses up one attempt to start the Raft member from the reserve; false if none is left. */
   boolean mayStart() {
     if (starts == 0) {
       return false;
@@ -63,7 +67,7 @@ final class LowSpace {
     return starts > 0;
   }
 
-  /** Whether it is time to offer the leadership to others. Each offer holds up writes. */
+  /** Whether to offer leadership to others now. Backs off, because each offer blocks writes. */
   boolean mayOfferLeadership(long nanos) {
     if (pause > 0 && nanos - offeredAt < pause) {
       return false;

@@ -7,10 +7,10 @@ import java.io.IOException;
 import java.util.function.BooleanSupplier;
 
 /**
- * Starts the Raft member of a journal, at first and after it was stopped by a full disk.
+ * Starts the Raft member of a journal, initially and after a full disk has stopped it.
  *
  * @param listener is notified about the member's state
- * @param mayLead whether it accepts the leadership when that is offered
+ * @param mayLead whether the member accepts a leadership transfer
  */
 record MemberStart(
     RaftJournalConfig config,
@@ -28,7 +28,7 @@ record MemberStart(
   ManagerGroup start(long term, boolean again) throws IOException {
     var settings = config.group();
     if (again && settings.start() == GroupConfig.Start.FORCE_NEW_GROUP) {
-      // Other managers may have joined since, and would be left in a group of their own.
+      // Do not force a new group twice: managers that have joined since would be split off.
       settings =
           settings.with(GroupConfig.Start.FOUND, settings.listen(), settings.electionTimeout());
     }

@@ -4,10 +4,10 @@ import io.skep.journal.LogStart;
 import io.skep.journal.TermOpened;
 import java.util.List;
 
-/** An operation that the state machine applies. */
+/** A change to the event store, replicated as part of a Raft log entry. */
 sealed interface Operation {
 
-  /** The entity that the operation belongs to. */
+  /** The id of the persistent entity that the operation belongs to. */
   String persistenceId();
 
   /**
@@ -31,34 +31,28 @@ sealed interface Operation {
   record SkipNumbers(String persistenceId, long firstSequenceNr, long lastSequenceNr)
       implements Operation {}
 
-  /**
-   * Deletes an entity's events up to a sequence number, so that recovery ignores them. They remain
-   * in the log.
-   */
+  /** Hides an entity's events up to a sequence number from recovery. They stay in the log. */
   record DeleteEvents(String persistenceId, long toSequenceNr) implements Operation {}
 
   /**
-   * Replaces the payloads of an entity's events by their digests, and deletes the events for the
-   * entity itself, together with its snapshots.
+   * Replaces the payloads of an entity's events with their digests. Also hides the events from the
+   * entity's recovery, and deletes its snapshots, up to {@code toSequenceNr}.
    *
-   * @param toSequenceNr the last event to delete for the entity; 0 for none
+   * @param toSequenceNr the sequence number of the last event to hide; 0 for none
    */
   record EmptyEvents(String persistenceId, long toSequenceNr, List<Digest> events)
       implements Operation {}
 
   /**
-   * The digest of an event's payload. It is part of the entry, as the state machine has no keys.
+   * The digest of an event's payload. The entry carries it because the state machine cannot decrypt
+   * payloads.
    *
    * @param index the event's index in the log
    * @param sha256 32 bytes
    */
   record Digest(long index, byte[] sha256) {}
 
-  /**
-   * Moves the start of the log forward, and deletes events up to it.
-   *
-   * @param indexes in ascending order
-   */
+  /** Moves the log's start forward, and deletes the listed events (ascending) up to there. */
   record RemoveEvents(LogStart start, List<Long> indexes) implements Operation {
     @Override
     public String persistenceId() {
@@ -80,9 +74,9 @@ sealed interface Operation {
       implements Operation {}
 
   /**
-   * Starts a leader's term. Writes of earlier terms are refused from then on.
+   * Starts a leader's term. Writes of earlier terms are rejected from then on.
    *
-   * @param writtenAt milliseconds since 1970 by the new leader's clock
+   * @param writtenAt epoch milliseconds, by the new leader's clock
    */
   record OpenTerm(long term, String node, long writtenAt) implements Operation {
     @Override

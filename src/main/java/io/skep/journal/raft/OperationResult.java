@@ -6,26 +6,24 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import org.apache.ratis.protocol.RaftClientReply;
 
-/** The state machine's result of an operation. */
+/** The result of applying an {@link Operation} in the Raft state machine. */
 sealed interface OperationResult {
 
   /**
-   * The operation was applied, now or in an earlier attempt.
+   * The operation was applied, in this attempt or an earlier one.
    *
-   * @param index the log index of the first event written; for an opened term 1 if the same process
-   *     has opened the previous term, otherwise 0
+   * @param index the log index of the first event written. For {@link Operation.OpenTerm} it is a
+   *     flag: 1 if the same process also led the previous term, otherwise 0
    */
   record Done(long index) implements OperationResult {}
 
-  /** The operation was permanently refused, since a newer term is open. */
+  /** The operation was permanently rejected, because a newer Raft term has started. */
   record Fenced(long currentTerm) implements OperationResult {}
 
-  /**
-   * The operation was refused, since its sequence numbers do not follow the entity's last event.
-   */
+  /** The operation was rejected, because its sequence numbers do not continue the entity's. */
   record OutOfSequence(long highest) implements OperationResult {}
 
-  /** Decodes the results from Raft's reply; fails if it has none. */
+  /** Decodes the results from Raft's reply; fails if the reply reports an error. */
   static CompletableFuture<List<OperationResult>> of(CompletableFuture<RaftClientReply> reply) {
     return reply.thenApply(
         answer -> {

@@ -1,10 +1,10 @@
 package io.skep.journal.raft;
 
 /**
- * An encrypted payload.
+ * The encrypted payload of an event or snapshot, with what is needed to deserialize it.
  *
  * @param serializerId the id of its Pekko serializer
- * @param manifest the type information of that serializer, may be empty
+ * @param manifest the type information for that serializer; may be empty
  * @param sealed the serialized payload, encrypted
  */
 record PayloadBody(int serializerId, String manifest, byte[] sealed) {

@@ -3,11 +3,11 @@ package io.skep.journal.raft;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * An operation that waits for its result.
+ * A journal operation that has been submitted and awaits its result from Raft.
  *
- * @param order its position among all operations submitted here, which a retry keeps
- * @param term the term that was open when it was submitted, 0 if none had been opened yet
- * @param offeredAt when it was submitted, by {@link System#nanoTime}
+ * @param order the position among all operations submitted by this process; a retry keeps it
+ * @param term the latest Raft term that this process had led at submission; 0 for none
+ * @param offeredAt the time of submission, by {@link System#nanoTime}
  * @param bytes the encoded operation
  * @param done completes with the result, or fails when it is known that there will be none
  */

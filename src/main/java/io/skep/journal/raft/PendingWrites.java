@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
-/** The waiting writes, in the order in which they were submitted. Not thread-safe. */
+/** The writes that await a Raft entry or a retry, in submission order. Not thread-safe. */
 final class PendingWrites {
   private final ArrayDeque<PendingWrite> queue = new ArrayDeque<>();
   private final List<PendingWrite> unanswered = new ArrayList<>();
@@ -22,12 +22,12 @@ final class PendingWrites {
     return queue.isEmpty();
   }
 
-  /** The size of the waiting writes in bytes, without those that are to be retried. */
+  /** The size of the queued writes, without those that await a retry. */
   long bytes() {
     return queuedBytes;
   }
 
-  /** Removes the first writes: as many as fit, but at least one. */
+  /** Removes and returns the first writes: as many as fit into an entry, but at least one. */
   List<PendingWrite> next(int entryBytes) {
     var batch = new ArrayList<PendingWrite>();
     int size = 0;
@@ -41,7 +41,6 @@ final class PendingWrites {
     return batch;
   }
 
-  /** Adds a write that had no result and must be retried. */
   void unanswered(PendingWrite write) {
     unanswered.add(write);
   }
@@ -50,14 +49,12 @@ final class PendingWrites {
     return !unanswered.isEmpty();
   }
 
-  /** Whether an earlier write must be retried. */
+  /** Whether a write that was submitted before this one must be retried. */
   boolean isBehindUnanswered(PendingWrite write) {
     return unanswered.stream().anyMatch(earlier -> earlier.order() < write.order());
   }
 
-  /**
-   * Moves the writes that must be retried back to the front of the queue, in their original order.
-   */
+  /** Moves the writes to retry back to the front of the queue, in their original order. */
   void requeueUnanswered() {
     unanswered.sort(Comparator.comparingLong(PendingWrite::order).reversed());
     for (var write : unanswered) {
@@ -67,7 +64,6 @@ final class PendingWrites {
     unanswered.clear();
   }
 
-  /** Removes and returns the writes that match. */
   List<PendingWrite> take(Predicate<PendingWrite> which) {
     var taken = queue.stream().filter(which).toList();
     queue.removeAll(taken);
@@ -75,7 +71,6 @@ final class PendingWrites {
     return taken;
   }
 
-  /** All writes. */
   Stream<PendingWrite> all() {
     return Stream.concat(unanswered.stream(), queue.stream());
   }

@@ -14,11 +14,11 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 
 /**
- * Reads the events of a Raft journal from its files, without taking part in its group.
+ * Reads the events of a Raft journal from its files, without joining its Raft group.
  *
- * <p>The events are put together in another directory, from the latest checkpoint and the log after
- * it. So the journal is not changed, and may be in use. Entries at the end of the log count even if
- * no majority has confirmed them yet.
+ * <p>The event store is rebuilt in a work directory, from the latest checkpoint (Raft snapshot) and
+ * the log after it. So the journal is not changed, and may be in use. Entries at the end of the log
+ * are included even if they are not committed yet.
  */
 public final class RaftEventSource implements EventSource {
   private static final Pattern CHECKPOINT = Pattern.compile("checkpoint\\.(\\d+)_(\\d+)");
@@ -33,12 +33,11 @@ public final class RaftEventSource implements EventSource {
   }
 
   /**
-   * Reads a journal.
+   * Opens the journal in a directory for reading.
    *
-   * @param journal its directory
-   * @param work a directory that does not exist; the caller deletes it afterwards
-   * @throws IOException if a file cannot be read or is damaged, or if the journal has deleted it in
-   *     the meantime
+   * @param work a directory that does not exist yet; the caller deletes it afterwards
+   * @throws IOException if a file is unreadable or damaged, or if the running journal has deleted
+   *     it in the meantime
    */
   public static RaftEventSource open(Path journal, Path work) throws IOException {
     var group = GroupConfig.alone(journal.resolve("raft"), "reader").groupDir();
@@ -66,7 +65,7 @@ public final class RaftEventSource implements EventSource {
     }
   }
 
-  /** The events of an open store, which stays open when the source is closed. */
+  /** Reads the events of an open store, which stays open when the source is closed. */
   static EventSource of(EventStore store) {
     return new RaftEventSource(store, () -> {});
   }

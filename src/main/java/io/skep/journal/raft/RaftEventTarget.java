@@ -15,10 +15,10 @@ import java.nio.file.Path;
 import java.util.List;
 
 /**
- * Creates a Raft journal that begins with the events of another journal. Its group has one member.
+ * Creates a single-member Raft journal that begins with the events of another journal.
  *
- * <p>The events are in a checkpoint, not in the Raft log, so managers that join later receive them
- * like any checkpoint.
+ * <p>The events go into a checkpoint (Raft snapshot), not into the Raft log, so managers that join
+ * later receive them like any snapshot.
  */
 public final class RaftEventTarget implements EventTarget {
   private final Path journal;
@@ -36,9 +36,9 @@ public final class RaftEventTarget implements EventTarget {
   /**
    * Creates an empty journal.
    *
-   * @param journal its directory, which does not exist
+   * @param journal a directory that does not exist yet
    * @param node the name of the only member
-   * @param address host and port at which other managers will reach it
+   * @param address host and port at which other managers will reach the member
    */
   public static RaftEventTarget create(Path journal, String node, String address)
       throws IOException {
@@ -67,7 +67,7 @@ public final class RaftEventTarget implements EventTarget {
         var before = change.heads().computeIfAbsent(event.persistenceId(), store::head);
         boolean followsGap = state.start().index() > 0 && event.sequenceNr() > before.highest() + 1;
         var entityHead = (followsGap ? before.shortened() : before).withHighest(event.sequenceNr());
-        // Single emptied events of an entity that goes on do not hide the ones before them.
+        // Hide events without a payload from recovery only if all earlier ones are hidden too.
         if (event.isEmptied() && event.sequenceNr() == entityHead.deletedTo() + 1) {
           change.hideEvents(event.persistenceId(), event.sequenceNr(), event.sequenceNr());
           entityHead = entityHead.withDeletedTo(event.sequenceNr());
@@ -99,12 +99,12 @@ public final class RaftEventTarget implements EventTarget {
     return RaftEventSource.of(store);
   }
 
-  /** Returns what was added so far as a log, which does not grow. */
+  /** Returns a fixed view of the events added so far. */
   public EventLog log(PayloadCipher cipher, PayloadCodec codec) {
     return new StoreEventLog(store, new Applier(store), new EventReader(cipher, codec));
   }
 
-  /** Makes the store the checkpoint with which the group begins. */
+  /** Saves the store as the first checkpoint, and creates the files of the Raft group. */
   @Override
   public void complete() throws IOException {
     var state = store.state();

@@ -29,14 +29,14 @@ import java.util.stream.Gatherers;
 import java.util.stream.Stream;
 
 /**
- * The embedded journal of a manager, which combines the log, the store, the key and the Raft
- * membership.
+ * The embedded event journal of a manager: events are encrypted, replicated through Raft and stored
+ * in RocksDB.
  *
  * <p>Thread-safe. Writes complete on the thread that applies the log, so callbacks must be fast.
  */
 public final class RaftJournal implements SwarmJournal {
 
-  /** Each takes some 36 bytes of an entry, whose size is limited. */
+  /** The limit per operation, because each digest takes about 36 bytes of a Raft entry. */
   private static final int EMPTIED_TOGETHER = 5_000;
 
   private final EventStore store;
@@ -98,7 +98,7 @@ public final class RaftJournal implements SwarmJournal {
     }
   }
 
-  /** The number of managers that the stopped journal in this directory knew last; 0 if none. */
+  /** The number of managers in the stored Raft configuration of a stopped journal; 0 if none. */
   public static int members(Path journal) throws IOException {
     return GroupStorage.members(GroupConfig.alone(journal.resolve("raft"), "reader").groupDir());
   }
@@ -256,12 +256,10 @@ public final class RaftJournal implements SwarmJournal {
     return applier.head(persistenceId);
   }
 
-  /** Serializes and encrypts an event's payload. */
   PayloadBody sealEvent(Object payload, String persistenceId, long sequenceNr) {
     return seal(payload, EventRow.place(persistenceId, sequenceNr));
   }
 
-  /** Serializes and encrypts a snapshot. */
   PayloadBody sealSnapshot(Object payload, String persistenceId, long sequenceNr) {
     return seal(payload, SnapshotRow.place(persistenceId, sequenceNr));
   }

@@ -3,28 +3,24 @@ package io.skep.journal.raft;
 import com.typesafe.config.Config;
 import io.skep.journal.PayloadKey;
 import io.skep.journal.SwarmJournal;
-import io.skep.journal.TermOpened;
 import io.skep.raft.GroupConfig;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Optional;
 
 /**
- * The settings of the Raft journal. Those that can be configured are documented under {@code
+ * The settings of the Raft journal. The configurable ones are documented under {@code
  * skep.raft-journal} in {@code reference.conf}.
  *
  * <p>{@link #of} and {@link #alone} create the settings of a standalone journal, which opens no
- * port. {@link #listening} turns it into a swarm manager's, {@link #sealedWith} sets the swarm's
- * key.
+ * port. A swarm manager adds {@link #listening} and {@link #sealedWith}.
  *
  * @param dir the directory of the log, the store and the keys
- * @param node this manager's name in the group and in {@link TermOpened}; must not change for a
- *     directory
- * @param start how this manager comes to its group
- * @param listen where other managers reach this one; empty for a standalone journal without a port
- * @param key the swarm's key; if empty, the directory has its own key, which is created when needed
- * @param limits limits of memory, disk space and time
- * @param reserves whether it keeps a reserve of disk space, and writes a little when space is low
+ * @param node this manager's name in the Raft group; must not change for a directory
+ * @param start whether this manager creates or joins its group
+ * @param listen where other managers reach this one; empty for a standalone journal
+ * @param key the swarm's encryption key; if empty, the directory gets a key of its own
+ * @param reserves whether to reserve disk space, which allows a few writes on a full disk
  */
 public record RaftJournalConfig(
     Path dir,
@@ -35,7 +31,6 @@ public record RaftJournalConfig(
     Limits limits,
     boolean reserves) {
 
-  /** Checks the name. */
   public RaftJournalConfig {
     if (node.isBlank()) {
       throw new IllegalArgumentException("node: blank (expected: the manager's name)");
@@ -46,10 +41,10 @@ public record RaftJournalConfig(
    * Limits of the journal.
    *
    * @param electionTimeout the minimum time without a message from the leader before an election
-   * @param entryBytes the maximum size of a group commit, in bytes
-   * @param waitingBytes the maximum size of all waiting writes, in bytes
-   * @param checkpointBytes how much is logged between two checkpoints, in bytes
-   * @param minFreeBytes writes are refused if the disk has less free space, in bytes
+   * @param entryBytes the maximum size of a group commit
+   * @param waitingBytes the maximum size of all waiting writes
+   * @param checkpointBytes how much is logged between two checkpoints (Raft snapshots)
+   * @param minFreeBytes writes are refused if the disk has less free space
    */
   public record Limits(
       Duration electionTimeout,
@@ -61,7 +56,6 @@ public record RaftJournalConfig(
     public static final Limits DEFAULT =
         new Limits(Duration.ofMillis(300), 1 << 20, 64L << 20, 32L << 20, 64L << 20);
 
-    /** Checks the bounds. */
     public Limits {
       positive("election-timeout", electionTimeout.toMillis());
       positive("entry-bytes", entryBytes);
@@ -90,23 +84,22 @@ public record RaftJournalConfig(
             raft.getBytes("min-free-bytes")));
   }
 
-  /** The settings of a standalone journal. */
   public static RaftJournalConfig alone(Path dir, String node, Limits limits) {
     return new RaftJournalConfig(
         dir, node, GroupConfig.Start.FOUND, Optional.empty(), Optional.empty(), limits, false);
   }
 
-  /** These settings for a manager of a swarm. */
+  /** Returns a copy that listens for the other managers of a swarm. */
   public RaftJournalConfig listening(GroupConfig.Listen where, GroupConfig.Start how) {
     return new RaftJournalConfig(dir, node, how, Optional.of(where), key, limits, reserves);
   }
 
-  /** These settings with the key that all managers of the swarm share. */
+  /** Returns a copy with the encryption key that all managers of the swarm share. */
   public RaftJournalConfig sealedWith(PayloadKey shared) {
     return new RaftJournalConfig(dir, node, start, listen, Optional.of(shared), limits, reserves);
   }
 
-  /** These settings with a reserve of disk space, see {@link SwarmJournal#makeRoom}. */
+  /** Returns a copy that reserves disk space, see {@link SwarmJournal#makeRoom}. */
   public RaftJournalConfig reserving() {
     return new RaftJournalConfig(dir, node, start, listen, key, limits, true);
   }

@@ -11,11 +11,11 @@ import org.apache.pekko.actor.ExtensionIdProvider;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Provides the journal of an actor system, which the journal plugin, the snapshot store and the
- * rest of the program share.
+ * A Pekko extension that holds the actor system's Raft journal, which the journal plugin, the
+ * snapshot store and the rest of the program share.
  *
- * <p>The daemon starts it with its own settings. Otherwise the plugin starts it with those of
- * {@code skep.raft-journal}. It is closed when the actor system has terminated.
+ * <p>The daemon opens the journal with its own settings. Otherwise the plugin opens it with those
+ * of {@code skep.raft-journal}. The journal is closed when the actor system has terminated.
  */
 public final class RaftJournalExtension implements Extension {
   private static final Id ID = new Id();
@@ -27,17 +27,11 @@ public final class RaftJournalExtension implements Extension {
     this.system = system;
   }
 
-  /** The extension of an actor system. */
   public static RaftJournalExtension get(ClassicActorSystemProvider system) {
     return ID.get(system);
   }
 
-  /**
-   * Opens a manager's journal with these settings, and a reserve of disk space.
-   *
-   * @throws IOException if it cannot be opened
-   * @throws IllegalStateException if it is already open
-   */
+  /** Opens a manager's journal, with reserved disk space. Throws if it is already open. */
   public synchronized RaftJournal start(RaftJournalConfig config) throws IOException {
     return open(config.reserving());
   }
@@ -52,7 +46,7 @@ public final class RaftJournalExtension implements Extension {
     return opened;
   }
 
-  /** The journal. Opens it with the system's configuration if it is not open yet. */
+  /** Returns the journal, opening it with the system's configuration if necessary. */
   public synchronized RaftJournal journal() {
     var open = journal;
     if (open != null) {

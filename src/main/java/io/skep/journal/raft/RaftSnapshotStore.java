@@ -10,10 +10,8 @@ import scala.concurrent.Future;
 import scala.jdk.javaapi.FutureConverters;
 
 /**
- * The snapshot store {@code skep.raft-snapshots}. Snapshots are replicated through the log like
- * events.
- *
- * <p>They only speed up recovery and can be deleted without losing data.
+ * The Pekko snapshot store {@code skep.raft-snapshots}. Entity snapshots are replicated through the
+ * Raft log like events. They only speed up recovery and can be deleted without losing data.
  */
 public final class RaftSnapshotStore extends SnapshotStore {
   private final RaftJournal journal = RaftJournalExtension.get(context().system()).journal();

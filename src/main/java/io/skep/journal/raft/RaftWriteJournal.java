@@ -22,10 +22,9 @@ import scala.jdk.javaapi.FutureConverters;
 import scala.runtime.BoxedUnit;
 
 /**
- * The journal plugin {@code skep.raft-journal}.
+ * The Pekko Persistence journal plugin {@code skep.raft-journal}, backed by {@link RaftJournal}.
  *
- * <p>Tags are not stored. To follow events, subscribe to {@link EventLog}, which contains all of
- * them.
+ * <p>Tags are not stored. To follow events, subscribe to {@link EventLog}, which has all of them.
  */
 public final class RaftWriteJournal extends AsyncWriteJournal {
   private final RaftJournal journal = RaftJournalExtension.get(context().system()).journal();
@@ -35,7 +34,7 @@ public final class RaftWriteJournal extends AsyncWriteJournal {
   public RaftWriteJournal() {}
 
   /**
-   * A shortcut without futures and additional actors for the two most frequent requests: a single
+   * A fast path without futures and additional actors for the two most frequent requests: a single
    * atomic write, and the recovery of an entity without events. Pekko handles all others.
    */
   @Override
@@ -134,7 +133,7 @@ public final class RaftWriteJournal extends AsyncWriteJournal {
         first.persistenceId(), first.sequenceNr(), first.writerUuid(), bodies);
   }
 
-  /** Throws if an operation was refused for good. */
+  /** Returns empty (Pekko's "not rejected") if the operation was applied, otherwise throws. */
   static Optional<Exception> accepted(OperationResult operationResult) {
     return switch (operationResult) {
       case OperationResult.Done done -> Optional.empty();

@@ -2,10 +2,11 @@ package io.skep.journal.raft;
 
 import io.skep.journal.EventUnreadableException;
 
-/** A snapshot in the store. */
+/** An entity's snapshot as stored in RocksDB; the sequence number is part of the key. */
 record SnapshotRow(long sequenceNr, long writtenAt, PayloadBody payload) {
   private static final int FORMAT = 1;
 
+  /** The associated data for the cipher, which ties a ciphertext to its snapshot. */
   static String place(String persistenceId, long sequenceNr) {
     return persistenceId + "#snapshot#" + sequenceNr;
   }

@@ -5,11 +5,9 @@ import java.util.Map;
 import org.rocksdb.RocksDBException;
 import org.rocksdb.WriteBatch;
 
-/** The changes of one Raft entry, which are written to the store atomically. */
+/** A RocksDB write batch with the changes of one Raft entry, which are committed atomically. */
 final class StoreChange implements AutoCloseable {
-  /**
-   * Up to this many keys are deleted one by one, since every range deletion slows down later reads.
-   */
+  /** Up to this many keys are deleted one by one, because range deletions slow later reads. */
   private static final int SINGLE_DELETES = 1_000;
 
   private final EventStore store;
@@ -22,7 +20,7 @@ final class StoreChange implements AutoCloseable {
     this.files = files;
   }
 
-  /** The heads of the entities changed so far. */
+  /** The new heads (latest sequence numbers) of the entities changed in this batch. */
   Map<String, EntityHead> heads() {
     return heads;
   }
@@ -51,7 +49,7 @@ final class StoreChange implements AutoCloseable {
     }
   }
 
-  /** Deletes an event, and returns about how many bytes it took. */
+  /** Deletes an event, and returns its approximate size in bytes. */
   long removeEvent(long index, EventRow row) {
     byte[] key = StoreKeys.numbered(row.persistenceId(), row.sequenceNr());
     try {
@@ -63,6 +61,7 @@ final class StoreChange implements AutoCloseable {
     }
   }
 
+  /** Deletes events from the replay index, so that recovery skips them. The rows remain. */
   void hideEvents(String persistenceId, long from, long to) {
     try {
       if (to - from >= SINGLE_DELETES) {

@@ -6,7 +6,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 
 /**
- * Replaces the store with a checkpoint. After a crash, one of the two is complete.
+ * Replaces the event store's directory with a RocksDB checkpoint, such that a crash leaves either
+ * the old or the new store complete.
  *
  * <p>The checkpoint is not changed: immutable table files are linked, all others are copied.
  */
@@ -21,10 +22,7 @@ final class StoreDirectory {
     this.outgoing = store.resolveSibling(store.getFileName() + ".outgoing");
   }
 
-  /**
-   * Completes or reverts a replacement that was interrupted by a crash. Must be called before the
-   * store is opened.
-   */
+  /** Completes or reverts an interrupted replacement. Call this before opening the store. */
   void recover() throws IOException {
     if (!Files.exists(store) && Files.exists(outgoing)) {
       // The old store was already moved away, which only happens after the new one is complete.
@@ -34,7 +32,7 @@ final class StoreDirectory {
     Directories.delete(outgoing);
   }
 
-  /** Moves a damaged store out of the way, in the place of an earlier one, and says where to. */
+  /** Renames the store to {@code *.damaged}, replacing any older one; returns the new path. */
   Path setAside() throws IOException {
     var damaged = store.resolveSibling(store.getFileName() + ".damaged");
     Directories.delete(damaged);

@@ -14,7 +14,10 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
 
-/** The {@link EventLog} of the store, with a cache of the latest events. */
+/**
+ * Implements {@link EventLog} on the RocksDB store, with a cache of the latest events. Up to the
+ * index {@link #archived}, most events have moved to an archive, so the log has gaps.
+ */
 final class StoreEventLog implements EventLog {
 
   private static final int PAGE = 1_000;
@@ -49,7 +52,7 @@ final class StoreEventLog implements EventLog {
       return known;
     }
     var rows = store.eventsAfter(afterIndex, limit);
-    // Read after the rows, so that it accounts for any gap in them.
+    // Read the archive boundary after the rows, so that it covers any gap in them.
     var start = store.state().start();
     if (afterIndex < start.index()) {
       var kept =
@@ -57,6 +60,7 @@ final class StoreEventLog implements EventLog {
               .filter(row -> row.index() < start.index())
               .map(row -> placed(row, start.index()))
               .toList();
+      // After the last retained event, a placeholder moves the reader past the gap.
       return kept.isEmpty() ? List.of(start.standIn()) : kept;
     }
     var stored = rows.stream().map(reader::event).toList();
@@ -83,7 +87,10 @@ final class StoreEventLog implements EventLog {
     return archived() > 0 && applier.head(persistenceId).isShortened();
   }
 
-  /** The entity of a row may have been forgotten since the row was read. */
+  /**
+   * Converts a row to an event. An event in the archived range is marked as detached if its entity
+   * has lost events to the archive, or was removed entirely since the row was read.
+   */
   private StoredEvent placed(EventStore.IndexedRow indexed, long archived) {
     var event = reader.event(indexed);
     if (indexed.index() > archived) {
@@ -133,10 +140,7 @@ final class StoreEventLog implements EventLog {
     return subscription;
   }
 
-  /**
-   * Called when the store has events that were not passed to {@link #applied}. Subscribers read
-   * them from the store.
-   */
+  /** Wakes the subscribers after the store got events that bypassed {@link #applied}. */
   void moreInStore() {
     subscriptions.forEach(LogSubscription::wake);
   }

@@ -24,7 +24,7 @@ import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
 import org.rocksdb.Slice;
 
-/** Opens RocksDB with the store's options and its five column families. */
+/** The RocksDB database of the event store, with its options and five column families. */
 final class StoreFiles implements AutoCloseable {
   private static final long MEBIBYTE = 1L << 20;
   private static final long CACHE_BYTES = 16 * MEBIBYTE;
@@ -48,9 +48,7 @@ final class StoreFiles implements AutoCloseable {
     this.families = families;
   }
 
-  /**
-   * Opens the files; only for reading if they exist and the disk refuses what an opening writes.
-   */
+  /** Opens the database. An existing one is opened read-only if the disk is full or read-only. */
   static StoreFiles open(Path directory) throws RocksDBException {
     loadLibrary();
     try {
@@ -63,10 +61,10 @@ final class StoreFiles implements AutoCloseable {
     }
   }
 
-  /** A package has the library as a file; elsewhere, RocksDB unpacks it first. */
+  /** Loads the native library. Skep's packages ship it as a file; else RocksDB unpacks it. */
   private static void loadLibrary() throws RocksDBException {
     try {
-      // After an error, RocksDB.loadLibrary would make its next caller wait for ever.
+      // Called first, because a failed RocksDB.loadLibrary makes its next caller wait forever.
       NativeLibraryLoader.getInstance().loadLibrary(System.getenv("ROCKSDB_SHAREDLIB_DIR"));
     } catch (IOException | RuntimeException | UnsatisfiedLinkError e) {
       throw new RocksDBException(
@@ -77,7 +75,7 @@ final class StoreFiles implements AutoCloseable {
     deleteUnpackedLibrary();
   }
 
-  /** RocksDB deletes its temporary copy only in a shutdown hook, which a daemon never runs. */
+  /** RocksDB deletes its temporary copy only in a shutdown hook, which the daemon never runs. */
   private static void deleteUnpackedLibrary() {
     try (Stream<String> mapped =
         Files.lines(Path.of("/proc/self/maps"), StandardCharsets.ISO_8859_1)) {
@@ -100,7 +98,8 @@ final class StoreFiles implements AutoCloseable {
             .setCreateIfMissing(true)
             .setCreateMissingColumnFamilies(true)
             .setAtomicFlush(true)
-            // On a full disk, the manifest would take the space that was freed for the Raft log.
+            // On a full disk, preallocating the manifest would take the space freed for the Raft
+            // log.
             .setAllowFAllocate(false)
             .setDbWriteBufferSize(MEMORY_BYTES)
             .setMaxBackgroundJobs(2)
@@ -144,12 +143,12 @@ final class StoreFiles implements AutoCloseable {
     return families;
   }
 
-  /** The {@link StoreState}. */
+  /** Holds the {@link StoreState}. */
   ColumnFamilyHandle meta() {
     return families.get(0);
   }
 
-  /** Maps the index to the event. */
+  /** Maps the log index to the event. */
   ColumnFamilyHandle events() {
     return families.get(1);
   }
@@ -159,7 +158,7 @@ final class StoreFiles implements AutoCloseable {
     return families.get(2);
   }
 
-  /** Maps persistence id and sequence number to the index. */
+  /** Maps persistence id and sequence number to the log index. */
   ColumnFamilyHandle replay() {
     return families.get(3);
   }
@@ -169,12 +168,12 @@ final class StoreFiles implements AutoCloseable {
     return families.get(4);
   }
 
-  /** The size of the events that are not in the files yet. */
+  /** The size of the events that are only in memtables. */
   long unflushedBytes() {
     return property(events(), "rocksdb.cur-size-all-mem-tables");
   }
 
-  /** The size of the files in bytes, without what is not flushed yet. */
+  /** The size of the live SST files. */
   long bytes() {
     long sum = 0;
     for (var family : families) {
@@ -191,7 +190,7 @@ final class StoreFiles implements AutoCloseable {
     }
   }
 
-  /** The first of an entity's events within a range; they end once they exceed the bytes. */
+  /** The first page of an entity's events in a range; stops once the byte limit is exceeded. */
   List<EventStore.IndexedRow> eventsOf(String persistenceId, long from, long to, long mostBytes)
       throws RocksDBException {
     var found = new ArrayList<EventStore.IndexedRow>();
@@ -216,10 +215,7 @@ final class StoreFiles implements AutoCloseable {
     return found;
   }
 
-  /**
-   * Skips a gap in an entity's numbers; returns more than {@code to} if it has no event up to
-   * there.
-   */
+  /** The entity's first stored sequence number in the range; above {@code to} if there is none. */
   private long nextNumber(String persistenceId, long from, long to) throws RocksDBException {
     if (from > to) {
       return from;

@@ -2,7 +2,7 @@ package io.skep.journal.raft;
 
 import java.nio.charset.StandardCharsets;
 
-/** The keys in the store. Numbers have a fixed length, so they are sorted numerically. */
+/** Encodes the event store's RocksDB keys. Numbers have a fixed length, to sort numerically. */
 final class StoreKeys {
   static final byte[] STATE = "state".getBytes(StandardCharsets.US_ASCII);
 
@@ -20,10 +20,7 @@ final class StoreKeys {
     return persistenceId.getBytes(StandardCharsets.UTF_8);
   }
 
-  /**
-   * The key of an entity's event or snapshot. It starts with the length of the persistence id, so
-   * that no entity's keys are a prefix of another's.
-   */
+  /** The key of an event or snapshot. The id is length-prefixed, so entities never overlap. */
   static byte[] numbered(String persistenceId, long sequenceNr) {
     var name = entity(persistenceId);
     return new ByteWriter(name.length + 10).sized(name).fixedLong(sequenceNr).toBytes();

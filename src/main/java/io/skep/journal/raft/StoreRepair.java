@@ -10,15 +10,15 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Builds a damaged store again. It is derived from the latest checkpoint and the Raft log after it,
- * and the member does not start if those two leave a gap.
+ * Replaces a corrupt event store with an empty one. The Raft member then rebuilds the store from
+ * the latest checkpoint and the Raft log, and refuses to start if those two leave a gap.
  */
 public final class StoreRepair {
   private static final Logger LOG = LoggerFactory.getLogger(StoreRepair.class);
 
   private StoreRepair() {}
 
-  /** Opens the store, or an empty one in the place of a damaged one, which is set aside. */
+  /** Opens the store. A corrupt store is moved aside and replaced with an empty one. */
   static EventStore open(RaftJournalConfig config) throws IOException {
     try {
       return EventStore.open(config.storeDir());
@@ -34,7 +34,10 @@ public final class StoreRepair {
     }
   }
 
-  /** Checkpoints share their files with the store, and so its damage. A whole log needs none. */
+  /**
+   * Moves the checkpoints aside if the Raft log is complete and so makes them unnecessary.
+   * Checkpoints share files with the store through hard links, so they may be corrupt too.
+   */
   private static void dropNeedlessCheckpoints(Path group) throws IOException {
     var log = LogInspection.inspect(group.resolve("current"));
     var newest = RaftEventSource.newestCheckpoint(group.resolve("sm"));
@@ -45,7 +48,7 @@ public final class StoreRepair {
     }
   }
 
-  /** Whether files of a journal are damaged, and not just locked, forbidden or short of space. */
+  /** Whether a failure means corrupt or missing files, not a lock, permission or full disk. */
   public static boolean isDamage(Throwable failure) {
     for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
       if (cause instanceof LogCorruptException) {

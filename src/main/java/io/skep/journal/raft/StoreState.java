@@ -4,14 +4,14 @@ import io.skep.journal.LogStart;
 import java.util.UUID;
 
 /**
- * The progress of the store, updated atomically with every batch.
+ * How far the event store has applied the Raft log; updated atomically with every batch.
  *
  * @param appliedTerm the Raft term of the last applied entry
- * @param appliedIndex its Raft index, -1 before the first
+ * @param appliedIndex the Raft index of that entry, -1 before the first
  * @param lastEvent the index of the latest event, 0 for none
- * @param openTerm the latest opened term, 0 for none
- * @param opener identifies the process that opened it
- * @param start stored only if history has moved to an archive
+ * @param openTerm the latest term that a leader has opened by logging a marker event, 0 for none
+ * @param opener identifies that leader's process
+ * @param start the last event that has moved to an archive; serialized only if there is one
  */
 record StoreState(
     long appliedTerm,

@@ -14,14 +14,11 @@ import org.apache.pekko.persistence.JournalProtocol.WriteMessagesSuccessful$;
 import org.apache.pekko.persistence.PersistentRepr;
 import scala.jdk.javaapi.CollectionConverters;
 
-/**
- * Sends Pekko's replies to a request with one atomic write, in the order that persistent actors
- * expect.
- */
+/** Sends Pekko's replies to a single atomic write, in the order that persistent actors expect. */
 final class WriteReplies {
   private WriteReplies() {}
 
-  /** The write was committed, or rejected because the event is invalid. */
+  /** Replies that the write was committed, or was rejected because an event is invalid. */
   static void answered(WriteMessages request, ActorRef journal, Optional<Exception> rejected) {
     int instance = request.actorInstanceId();
     request.persistentActor().tell(WriteMessagesSuccessful$.MODULE$, journal);
@@ -32,7 +29,7 @@ final class WriteReplies {
     }
   }
 
-  /** The write has failed. Whether it was committed is found out when the entity recovers. */
+  /** Replies that the write failed. It may still have been committed, as recovery will show. */
   static void failed(WriteMessages request, ActorRef journal, Throwable error) {
     var cause = Failures.unwrap(error);
     request.persistentActor().tell(new WriteMessagesFailed(cause, 1), journal);

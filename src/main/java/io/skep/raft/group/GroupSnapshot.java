@@ -5,7 +5,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
 
-/** The state of the Raft group at one moment. */
+/** The Raft group's leader and members at one moment, compared to detect changes. */
 record GroupSnapshot(Optional<String> leader, List<Manager> members, boolean hasQuorum) {
   @Override
   public String toString() {

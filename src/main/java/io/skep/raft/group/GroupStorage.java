@@ -15,7 +15,7 @@ import org.apache.ratis.protocol.RaftPeer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Checks the files of a member before Ratis opens them. */
+/** Checks, repairs and creates the files of a Raft member before Ratis opens them. */
 public final class GroupStorage {
   private static final Logger LOG = LoggerFactory.getLogger(GroupStorage.class);
 
@@ -62,12 +62,13 @@ public final class GroupStorage {
   }
 
   /**
-   * Creates the files of a group with one member, whose state machine begins with a checkpoint.
+   * Creates the files of a single-member group whose state machine starts from a checkpoint.
    *
    * @param groupDir see {@link GroupConfig#groupDir}
-   * @param address host and port of the member for others that join later
-   * @param term the latest term in the checkpoint; the group begins with a higher one
-   * @param checkpoint the index of the checkpoint; the log begins after it
+   * @param address host and port of the member, for others that join later
+   * @param term the latest term in the checkpoint (Raft snapshot); the group begins with a higher
+   *     one
+   * @param checkpoint the Raft index of the checkpoint; the log begins after it
    */
   public static void create(Path groupDir, String self, String address, long term, long checkpoint)
       throws IOException {
@@ -80,7 +81,7 @@ public final class GroupStorage {
         checkpoint);
   }
 
-  /** Whether the directory already belonged to a group. */
+  /** Whether the directory already belonged to a group before this start. */
   public boolean isKnown() {
     return known;
   }
@@ -120,7 +121,7 @@ public final class GroupStorage {
     }
   }
 
-  /** Removes the remains of a first start that was interrupted before anything could be written. */
+  /** Removes the remains of a first start that was interrupted before it wrote any entry. */
   private static void removeUnfinished(Path groupDir, LogInspection.Extent log) throws IOException {
     if (log.next() > 0) {
       throw new LogCorruptException(

@@ -39,7 +39,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * This manager's member of the Raft group. Submits entries and knows the term.
+ * This manager's member of the Raft group: a wrapper around the Ratis server.
  *
  * <p>Entries are submitted within this process, without a Ratis client. An instance is used from
  * {@link #start} to {@link #close} and never restarted; after a disk error a new one is created.
@@ -80,7 +80,6 @@ public final class ManagerGroup implements AutoCloseable {
   /**
    * Checks the log, then starts this member.
    *
-   * @param held what the state machine has already applied
    * @throws LogCorruptException if the log is damaged; nothing is changed then
    * @throws IOException if the disk cannot be read or written
    */
@@ -126,13 +125,10 @@ public final class ManagerGroup implements AutoCloseable {
         server, id, remote, notes, new PeerConnections(server, lines), senders, quorumCheck);
   }
 
-  /**
-   * Starts the server. If it cannot open its port, Ratis would end the whole process; this throws
-   * instead.
-   */
+  /** Starts the server. Throws if the port cannot be opened, where Ratis would exit the JVM. */
   private static void start(RaftServer server) throws IOException {
     var handler = Thread.getDefaultUncaughtExceptionHandler();
-    ExitUtils.disableSystemExit(); // also replaces the handler when it is called first
+    ExitUtils.disableSystemExit(); // its first call also replaces the default handler
     Thread.setDefaultUncaughtExceptionHandler(handler);
     try {
       server.start();
@@ -167,7 +163,7 @@ public final class ManagerGroup implements AutoCloseable {
             .setType(RaftClientRequest.writeRequestType())
             .build();
     try {
-      // The server itself would hand the request to another thread, and wait for that.
+      // Call the division directly: the server would pass the request to another thread and wait.
       return ((RaftClientAsynchronousProtocol) server.getDivision(group))
           .submitClientRequestAsync(request);
     } catch (IOException | RuntimeException e) {
@@ -175,7 +171,7 @@ public final class ManagerGroup implements AutoCloseable {
     }
   }
 
-  /** Makes Ratis read the index of the latest checkpoint and purge the log up to it. */
+  /** Makes Ratis purge the log up to the index of the latest checkpoint (Raft snapshot). */
   public CompletableFuture<RaftClientReply> purgeBehindCheckpoint() {
     var request =
         SnapshotManagementRequest.newCreate(
@@ -193,7 +189,7 @@ public final class ManagerGroup implements AutoCloseable {
     }
   }
 
-  /** See {@link QuorumCheck#confirm}. */
+  /** Returns the term if a majority confirms this member as the leader, otherwise 0. */
   CompletableFuture<Long> confirm() {
     return quorumCheck.confirm();
   }
@@ -203,7 +199,7 @@ public final class ManagerGroup implements AutoCloseable {
     return server.getDivision(group).getInfo().getCurrentTerm();
   }
 
-  /** Like {@link #term}, but returns -1 if the member has stopped and cannot tell. */
+  /** Like {@link #term}, but returns -1 if the member has stopped. */
   public long newestTerm() {
     try {
       return term();
@@ -239,10 +235,7 @@ public final class ManagerGroup implements AutoCloseable {
     return server.getDivision(group).getRaftConf().getCurrentPeers();
   }
 
-  /**
-   * Opens missing connections to the other members, so that an election need not wait for them.
-   * Returns at once and can be called often.
-   */
+  /** Connects to the other members in the background, so that an election need not wait. */
   public void keepAcquainted() {
     try {
       acquaintance.keep(peers());
@@ -251,36 +244,28 @@ public final class ManagerGroup implements AutoCloseable {
     }
   }
 
-  /** Whether there may be followers to {@link #tellCommitted notify}. */
+  /** Whether this member has led any followers, which may need the commit index. */
   public boolean hasListeners() {
     return !senders.isEmpty();
   }
 
-  /**
-   * If this member is the leader, sends the commit index to the followers without waiting. Returns
-   * whether any of them lacked it.
-   */
+  /** As leader, sends the commit index to followers that lack it; false if there are none. */
   public boolean tellCommitted() {
     return senders.tell();
   }
 
-  /** See {@link PeerRpc.Senders#hurry}. */
+  /** Sends one follower everything that is committed, without the batching delay. */
   public void hurry(String follower) {
     senders.hurry(follower);
   }
 
-  /**
-   * If this member is the leader, stops sending to former members, and cancels the addition of
-   * members that no longer respond.
-   */
+  /** As leader, stops sending to removed members, and aborts adding unresponsive ones. */
   public void checkSenders() {
     senders.dropFormerMembers();
     senders.pressNewcomers();
   }
 
-  /**
-   * Updates the addresses of the other members from the latest configuration. Can be called often.
-   */
+  /** Applies the members' addresses from the latest configuration. Can be called often. */
   public void followAddresses() {
     try {
       addresses.follow(peers());
@@ -289,7 +274,7 @@ public final class ManagerGroup implements AutoCloseable {
     }
   }
 
-  /** See {@link io.skep.raft.Managers#redirect}. Takes effect in {@link #followAddresses}. */
+  /** Overrides a member's address locally. Takes effect in {@link #followAddresses}. */
   void redirect(String id, String address) {
     try {
       peers().stream()
@@ -300,10 +285,7 @@ public final class ManagerGroup implements AutoCloseable {
     }
   }
 
-  /**
-   * Updates the copies of Ratis's metadata files, which Ratis may damage when the disk is full. Can
-   * be called often.
-   */
+  /** Backs up Ratis's metadata files, which a full disk can corrupt. Can be called often. */
   public void keepNotes() {
     notes.keep();
   }
@@ -320,11 +302,7 @@ public final class ManagerGroup implements AutoCloseable {
     return server.getDivision(group).getInfo();
   }
 
-  /**
-   * Changes the members in one step, provided they are still those in {@code from}.
-   *
-   * @return Raft's reply, which may contain an exception
-   */
+  /** Changes the members if they are still those in {@code from}. The reply may hold an error. */
   CompletableFuture<RaftClientReply> change(Collection<RaftPeer> from, Collection<RaftPeer> to) {
     var arguments = RemoteChange.arguments(from, to);
     var request =
@@ -343,10 +321,7 @@ public final class ManagerGroup implements AutoCloseable {
     return remote.change(leader, from, to);
   }
 
-  /**
-   * Transfers leadership to another member. If {@code to} is null, this member steps down and any
-   * other can become the leader.
-   */
+  /** Transfers leadership. With a null target, steps down so that any member can be elected. */
   CompletableFuture<RaftClientReply> transfer(@Nullable String to, long millis) {
     var next = to == null ? null : RaftPeerId.valueOf(to);
     var request =

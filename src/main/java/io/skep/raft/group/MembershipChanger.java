@@ -23,8 +23,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Makes a {@link MembershipChange}: compares the group with the desired state, does the next step,
- * and repeats this until the state is reached or the time is over.
+ * Carries out a {@link MembershipChange}: compares the Raft group with the desired state, takes the
+ * next step, and repeats until the state is reached or the timeout expires.
  *
  * <p>Raft makes one change at a time and may refuse one for a while, for example because another is
  * in progress, a new leader is not ready, or the new member lags behind. A step may also succeed
@@ -41,16 +41,14 @@ final class MembershipChanger {
 
   private final String self;
   private final Supplier<@Nullable ManagerGroup> running;
+
+  /** Returns the candidates for the next leader, the best first. */
   private final Supplier<List<Managers.Manager>> successors;
+
   private final long began = System.nanoTime();
   private String lastTrouble = "no answer";
   private boolean silent;
 
-  /**
-   * Creates a changer for the group of this member.
-   *
-   * @param successors returns the candidates for the next leader, the best first
-   */
   MembershipChanger(
       String self,
       Supplier<@Nullable ManagerGroup> running,
@@ -61,11 +59,11 @@ final class MembershipChanger {
   }
 
   /**
-   * Makes the change.
+   * Carries out the change.
    *
-   * @return false if a new manager does not respond: the caller should make other changes before it
-   *     tries again
-   * @throws MembershipException if the change is refused or the time is over
+   * @return false if a new manager does not respond: the caller should let other changes run before
+   *     it tries again
+   * @throws MembershipException if the change is refused or times out
    */
   boolean make(MembershipChange change) throws InterruptedException {
     silent = false;
@@ -85,6 +83,7 @@ final class MembershipChanger {
     return true;
   }
 
+  /** Returns true if the change is complete; otherwise attempts the next step. */
   private boolean isMadeAfterStep(MembershipChange change) throws InterruptedException {
     var group = running.get();
     if (group == null) {
@@ -126,9 +125,9 @@ final class MembershipChanger {
   }
 
   /**
-   * The members, with one of them at another address. Ratis ignores a change that only affects
-   * addresses, so the leader's priority is changed too, and changed back in the next step. Changing
-   * another member's priority would make that member the leader.
+   * Returns the members with one address replaced. Ratis ignores a change that only affects
+   * addresses, so the leader's priority is raised too, and reset in the next step. Raising another
+   * member's priority would make that member the leader.
    */
   private List<RaftPeer> moved(Collection<RaftPeer> now, RaftPeer to, boolean marked) {
     return now.stream()
@@ -211,9 +210,7 @@ final class MembershipChanger {
     return false;
   }
 
-  /**
-   * Waits for a step. Returns the exception if there was one; null after a success or a timeout.
-   */
+  /** Waits for a step. Returns its exception, or null after a success or a timeout. */
   private @Nullable Throwable step(CompletableFuture<RaftClientReply> asked)
       throws InterruptedException {
     try {

@@ -11,16 +11,13 @@ import org.apache.ratis.proto.RaftProtos.ServerRpcProto;
 import org.apache.ratis.protocol.RaftPeer;
 
 /**
- * Determines which members are reachable from the time of their last response to Ratis.
+ * Determines which Raft members are reachable, from the time of their last response to Ratis.
  *
- * @param self this member
+ * @param self this member's id
  * @param silentMillis the time without a response after which a member counts as unreachable
  */
 public record PeerActivity(String self, long silentMillis) {
-  /**
-   * A member counts as responding now if its last response is more recent than this fraction of
-   * {@code silentMillis}.
-   */
+  /** A member is responsive if it has responded within a quarter of the timeout. */
   private static final int RECENT = 4;
 
   /** All members, including this one. */
@@ -40,9 +37,9 @@ public record PeerActivity(String self, long silentMillis) {
   }
 
   /**
-   * The other members that respond now or, if there are none, the one that responded last. This is
-   * stricter than reachability, which a member keeps for a while after it has died: transferring
-   * leadership to a dead member would block all writes.
+   * The other members that are responsive or, if there are none, the one that responded last. This
+   * is stricter than reachability, which a member retains for a while after it has died:
+   * transferring leadership to a dead member would block all writes.
    */
   public List<Manager> answering(ManagerGroup group) throws IOException {
     var heard = heard(group);

@@ -8,27 +8,20 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * Records since when the other managers have been reachable for the leader. The one reachable for
- * the longest time is the best next leader, because it is stable and most likely up to date.
+ * Tracks how long each manager has been reachable from the leader. The one that has been reachable
+ * the longest is the best next leader, because it is stable and most likely up to date.
  */
 final class PeerReachability {
   private final Map<String, Long> since = new ConcurrentHashMap<>();
 
-  /**
-   * Updates the times from the current members.
-   *
-   * @param time the current time, see {@link System#nanoTime}
-   */
+  /** Records which members are reachable at the given {@link System#nanoTime}. */
   void note(List<Manager> members, long time) {
     var reachable = members.stream().filter(PeerReachability::answers).map(Manager::id).toList();
     since.keySet().retainAll(reachable);
     reachable.forEach(id -> since.putIfAbsent(id, time));
   }
 
-  /**
-   * The reachable members except the leader, sorted by how long they have been reachable, the
-   * longest first.
-   */
+  /** The reachable members except the leader, starting with the one reachable the longest. */
   List<Manager> longestFirst(List<Manager> members) {
     return members.stream()
         .filter(one -> !one.leads() && answers(one))

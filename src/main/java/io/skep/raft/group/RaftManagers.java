@@ -21,7 +21,10 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Implements {@link Managers} with Ratis. */
+/**
+ * Implements {@link Managers} with Ratis: reports the state of the Raft group to subscribers, and
+ * runs membership changes one at a time.
+ */
 public final class RaftManagers implements Managers, AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(RaftManagers.class);
 
@@ -30,17 +33,17 @@ public final class RaftManagers implements Managers, AutoCloseable {
 
   private static final long LEAST_SILENT_MILLIS = 1_800;
 
-  /**
-   * If a check is this late, the process was suspended, and a new leader may have been elected in
-   * between.
-   */
+  /** If a poll is this late, the process was suspended and may have missed an election. */
   private static final long STOOD_STILL = TimeUnit.MILLISECONDS.toNanos(750);
 
   private static final long STEP_DOWN_MILLIS = 1_000;
   private static final long OFFER_MILLIS = 1_500;
 
   private final String self;
+
+  /** Returns the local Raft member, which may be restarted; null while it is stopped. */
   private final Supplier<@Nullable ManagerGroup> running;
+
   private final PeerActivity peerActivity;
   private final CompletableFuture<Void> removed = new CompletableFuture<>();
   private final List<Runnable> subscribers = new CopyOnWriteArrayList<>();
@@ -51,18 +54,13 @@ public final class RaftManagers implements Managers, AutoCloseable {
   private long lookedAt = System.nanoTime();
 
   /**
-   * The term in which this manager is the leader and the only member, else 0. It is kept when the
-   * Raft member stops because the disk is full: as there are no others, no other leader can exist.
+   * The term in which this manager is the leader and the only member, else 0. It stays valid when a
+   * full disk stops the Raft member, because no other leader can exist.
    */
   private volatile long ledAlone;
 
   private final Duration lookInterval;
 
-  /**
-   * Creates the managers of a group whose member may be restarted.
-   *
-   * @param running returns the current member, or null
-   */
   public RaftManagers(
       String self, Duration electionTimeout, Supplier<@Nullable ManagerGroup> running) {
     this.self = self;
@@ -73,7 +71,7 @@ public final class RaftManagers implements Managers, AutoCloseable {
     this.lookInterval = Duration.ofMillis(Math.clamp(timeout, 250, 1_500));
   }
 
-  /** How often {@link #look} should be called: once in an election timeout. */
+  /** How often {@link #look} should be called: about once per election timeout. */
   public Duration lookInterval() {
     return lookInterval;
   }
@@ -112,10 +110,10 @@ public final class RaftManagers implements Managers, AutoCloseable {
   public CompletionStage<Void> add(String id, String address) {
     var add = new MembershipChange.Add(id, address);
     if (leader().filter(self::equals).isEmpty()) {
-      return change(add); // fails with the leader's name
+      return change(add); // fails, and names the leader
     }
-    // Not on the thread for changes, which runs one at a time: a new manager behind a firewall
-    // would block all others.
+    // Check before queueing: changes run one at a time, so a new manager behind a firewall would
+    // block all others.
     return ReachabilityCheck.ring(address).thenCompose(opened -> change(add));
   }
 
@@ -188,7 +186,7 @@ public final class RaftManagers implements Managers, AutoCloseable {
         .orElseGet(() -> CompletableFuture.completedStage(null));
   }
 
-  /** Offers the leadership to each other manager once, until one takes it. Returns at once. */
+  /** Offers the leadership to each other manager once, until one takes it. Does not block. */
   public void offerLeadership() {
     var group = running.get();
     if (group == null) {

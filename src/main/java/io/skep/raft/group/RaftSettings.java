@@ -18,10 +18,7 @@ import org.apache.ratis.server.RaftServerConfigKeys.Log.CorruptionPolicy;
 import org.apache.ratis.util.SizeInBytes;
 import org.apache.ratis.util.TimeDuration;
 
-/**
- * Translates a {@link GroupConfig} to Ratis's properties. Log entries are always written with
- * {@code fsync}.
- */
+/** Translates a {@link GroupConfig} to Ratis's properties. Log entries are always fsynced. */
 final class RaftSettings {
   private static final SizeInBytes MESSAGE_MAX = SizeInBytes.valueOf("40MB");
   private static final long PURGE_PRESERVED_ENTRIES = 0;
@@ -31,42 +28,37 @@ final class RaftSettings {
 
   /**
    * How many election timeouts a leader that has lost its majority waits before it becomes a
-   * candidate again. Ratis's default is ten seconds. If this member is the only one with the latest
-   * entry, and was only slow, there would be no leader for that long. Also the duration of a JVM
-   * pause after which a leader steps down.
+   * candidate again. With Ratis's default of ten seconds, there would be no leader for that long if
+   * this member was merely slow and is the only one with the latest entry. Ratis also uses this
+   * time as the length of a JVM pause after which a leader steps down.
    */
   private static final int STEP_DOWN_TIMEOUTS = 2;
 
   private static final long STEP_DOWN_MILLIS = 900;
 
   /**
-   * Like {@link #STEP_DOWN_TIMEOUTS}, for a group that has a single member when it starts. It can
-   * be longer, since no other member could take over.
+   * Like {@link #STEP_DOWN_TIMEOUTS}, for a group that has a single member when it starts. The wait
+   * can be longer, because no other member could take over.
    */
   private static final int SOLE_STEP_DOWN_TIMEOUTS = 4;
 
   private static final long SOLE_STEP_DOWN_MILLIS = 3_000;
 
   /**
-   * The longest wait for the first election of a member that starts. If there is a leader, the
-   * others refuse its pre-vote.
+   * Caps a starting member's first election timeout. A short timeout is safe, because the others
+   * refuse the pre-vote if there is a leader.
    */
   private static final long FIRST_ELECTION_MILLIS = 300;
 
   /**
-   * The intervals at which a leader tries to connect to a member. By default Ratis waits one second
-   * after ten attempts and five after thirty. A restarted member would hear from its leader too
+   * A leader's reconnect policy, as pairs of delay and attempts. By default Ratis waits one second
+   * after ten attempts and five after thirty, so a restarted member would hear from its leader too
    * late and start an election.
    */
   private static final String RETRIES = "1ms,10, 100ms,600, 250ms,2000000000";
 
   private RaftSettings() {}
 
-  /**
-   * Creates the properties.
-   *
-   * @param sole whether the group is known to have no other member
-   */
   static RaftProperties of(GroupConfig config, boolean sole) {
     var properties = new RaftProperties();
     RaftServerConfigKeys.setStorageDir(properties, List.of(config.dir().toFile()));
@@ -95,7 +87,7 @@ final class RaftSettings {
     RaftServerConfigKeys.Log.setUnsafeFlushEnabled(properties, false);
     RaftServerConfigKeys.Log.setAsyncFlushEnabled(properties, false);
     // Otherwise Ratis would write another log entry after each commit to inform the followers,
-    // which costs every member a second fsync. PeerRpc informs them without an entry.
+    // which costs every member a second fsync. A heartbeat informs them instead.
     RaftServerConfigKeys.Log.setLogMetadataEnabled(properties, false);
     RaftServerConfigKeys.Log.setCorruptionPolicy(properties, CorruptionPolicy.EXCEPTION);
     RaftServerConfigKeys.Log.setPurgeUptoSnapshotIndex(properties, true);
@@ -117,13 +109,14 @@ final class RaftSettings {
     // Ratis would stop a member that was suspended for too long; it should continue as a follower.
     RaftServerConfigKeys.setCloseThreshold(
         properties, TimeDuration.valueOf(LONGEST_PAUSE_DAYS, TimeUnit.DAYS));
-    // Also the interval at which Ratis wakes up to measure pauses.
+    // This threshold is also the interval at which Ratis wakes up to measure JVM pauses.
     RaftServerConfigKeys.setSleepDeviationThreshold(properties, millis(500));
-    // Ratis counts a new member's silence from one longest election timeout before it is added.
+    // Add the maximum election timeout, because Ratis counts a new member as silent for that long
+    // already when it is added.
     RaftServerConfigKeys.setStagingTimeout(
         properties, shortest.multiply(2).add(STAGING_SECONDS, TimeUnit.SECONDS));
     long timeout = config.electionTimeout().toMillis();
-    // No other member of a sole one's group can be the leader, so it need not wait.
+    // A sole member need not wait to hear from another leader.
     var first = millis(sole ? 10 : Math.min(timeout, FIRST_ELECTION_MILLIS));
     RaftServerConfigKeys.Rpc.setFirstElectionTimeoutMin(properties, first);
     RaftServerConfigKeys.Rpc.setFirstElectionTimeoutMax(properties, first.multiply(2));
@@ -155,7 +148,7 @@ final class RaftSettings {
     GrpcConfigKeys.setMessageSizeMax(properties, MESSAGE_MAX);
   }
 
-  /** The settings that are objects: the TLS configuration and the listener for connections. */
+  /** Returns the settings that are objects: the TLS configuration and the gRPC interceptors. */
   static Parameters parameters(
       GroupConfig config, LeaderConnections lines, RequestGuard guard, JoiningMember joining) {
     var parameters = new Parameters();

@@ -13,12 +13,9 @@ import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.protocol.SetConfigurationRequest;
 import org.apache.ratis.retry.RetryPolicies;
 
-/** Sends a membership change to the leader, which is another member. */
+/** Sends a Raft membership change from a follower to the leader, through a Ratis client. */
 record RemoteChange(RaftProperties properties, Parameters parameters, RaftGroupId group) {
-  /**
-   * Changes the members in one step, provided they are still those in {@code from}. Waits for the
-   * reply.
-   */
+  /** Changes the members if they are still those in {@code from}, and waits for the reply. */
   RaftClientReply change(RaftPeer leader, Collection<RaftPeer> from, Collection<RaftPeer> to)
       throws IOException {
     try (var client =

@@ -1,4 +1,4 @@
-/** The managers' group on Apache Ratis: its start, its members and their changes. */
+/** Runs the managers' Raft group on Apache Ratis: startup, member status and membership changes. */
 @NullMarked
 package io.skep.raft.group;
 

@@ -7,9 +7,9 @@ import ch.qos.logback.core.spi.FilterReply;
 import org.apache.ratis.protocol.exceptions.ServerNotReadyException;
 
 /**
- * Keeps Ratis's errors about messages to a closing member out of the log: other members still send
- * some when a manager stops or is demoted, and repeat them or learn that it is gone. Used in {@code
- * logback.xml}, so the constructor must be public. Thread-safe.
+ * A Logback filter that drops Ratis's errors about requests to a member that is shutting down.
+ * These are harmless: when a manager stops or is demoted, the senders retry or learn that it is
+ * gone. Used in {@code logback.xml}, so the constructor must be public. Thread-safe.
  */
 public final class ClosingServerFilter extends Filter<ILoggingEvent> {
   private static final String CAUSE = ServerNotReadyException.class.getName();

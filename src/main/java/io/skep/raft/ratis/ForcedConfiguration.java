@@ -18,12 +18,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Makes a member the only one of its group. To do so, it appends a configuration entry to the log,
- * as a leader would after removing all other members.
+ * Makes a stopped Raft member the only one of its group, by appending a configuration entry to its
+ * log, as a leader would after removing all other members.
  *
  * <p>Raft uses the latest configuration in the log, whether it is committed or not. So the member
- * elects itself at its next start and commits its whole log. A crash during this leaves either the
- * old group or the new one, and repeating it is harmless.
+ * elects itself at its next start and commits its whole log. A crash during the write leaves either
+ * the old group or the new one, and repeating the write is harmless.
  */
 public final class ForcedConfiguration {
   private static final Logger LOG = LoggerFactory.getLogger(ForcedConfiguration.class);
@@ -34,9 +34,9 @@ public final class ForcedConfiguration {
   private ForcedConfiguration() {}
 
   /**
-   * Writes the term and the entry.
+   * Raises the term and appends the configuration entry.
    *
-   * @param self the only member
+   * @param current Ratis's directory with the log and the metadata files
    * @param checkpoint the index up to which the log may have been purged, -1 for none
    */
   public static void write(RaftPeer self, Path current, LogInspection.Extent log, long checkpoint)
@@ -62,9 +62,9 @@ public final class ForcedConfiguration {
 
   /**
    * Raises the term above all terms that other members may have led without this member knowing,
-   * since its entries must be newer than theirs. The new term is the current time in milliseconds.
-   * Elections never raise the term that fast, and if a backup is restored twice, the later restore
-   * wins.
+   * because its entries must be newer than theirs. The new term is the current time in
+   * milliseconds. Elections never raise the term that fast, and if a backup is restored twice, the
+   * later restore wins.
    *
    * <p>The term is written before the log entry. If the entry is missing after a crash, this only
    * looks like an election that failed.

@@ -1,13 +1,14 @@
 package io.skep.raft.ratis;
 
 /**
- * Ratis looks up this host's name once, for the text of its lock file. If no name server answers,
- * that takes ten seconds or more, for which a join or a promotion must not wait.
+ * Triggers Ratis's one-time lookup of this host's name in advance. Ratis needs the name for its
+ * lock file. If no name server responds, the lookup takes ten seconds or more, which must not delay
+ * a node's join or promotion.
  */
 public final class HostNameLookup {
   private HostNameLookup() {}
 
-  /** Has it done in the background. */
+  /** Starts the lookup in the background, by initializing the Ratis class that performs it. */
   public static void begin() {
     Thread.ofPlatform().daemon().name("skep-host-name").start(HostNameLookup::run);
   }

@@ -13,21 +13,22 @@ import org.apache.ratis.thirdparty.io.grpc.ServerInterceptor;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Lets a member that is being added vote, but not stand, until its own log names it.
+ * A gRPC interceptor that lets a joining Raft member vote, but not become a candidate, until the
+ * configuration in its own log includes it.
  *
- * <p>The others may count it before that, and need its vote if the leader fails. In Ratis it would
- * either refuse to vote, or shut down at its election timeout.
+ * <p>The other members may count it as a voter before then, and need its vote if the leader fails.
+ * Unmodified Ratis would either refuse to vote, or shut down at the election timeout.
  */
 public final class JoiningMember implements ServerInterceptor {
   private final AtomicLong committed = new AtomicLong(-1);
   private volatile @Nullable MemberLifeCycle joining;
 
-  /** Sets the member, before its port opens. */
+  /** Sets the local member. Must be called before its port opens. */
   public void watch(RaftServer.Division member) {
     joining = new MemberLifeCycle(member);
   }
 
-  /** Makes it a full member if its log names it, as after a restart during its addition. */
+  /** Starts a waiting member as a follower if its log already includes it, as after a restart. */
   public void resume() {
     var member = waiting();
     if (member != null) {
@@ -35,6 +36,7 @@ public final class JoiningMember implements ServerInterceptor {
     }
   }
 
+  /** Returns the member while it waits to be added, and null afterwards. */
   private @Nullable MemberLifeCycle waiting() {
     var member = joining;
     if (member != null && !member.isWaiting()) {
@@ -43,6 +45,7 @@ public final class JoiningMember implements ServerInterceptor {
     return joining;
   }
 
+  /** Tracks the commit index, and flags requests as initializing until the member is included. */
   private AppendEntriesRequestProto received(AppendEntriesRequestProto request) {
     var member = waiting();
     if (member == null) {
@@ -56,7 +59,8 @@ public final class JoiningMember implements ServerInterceptor {
 
   private void vote(RequestVoteRequestProto request, Runnable answer) {
     var member = waiting();
-    // A candidate that lacks committed entries may count on an earlier membership of this node.
+    // No vote for a candidate that lacks committed entries: it may be counting on an earlier
+    // membership of this node.
     if (member == null || request.getCandidateLastEntry().getIndex() < committed.get()) {
       answer.run();
     } else {
@@ -83,7 +87,7 @@ public final class JoiningMember implements ServerInterceptor {
             message instanceof AppendEntriesRequestProto entries ? (Q) received(entries) : message);
       }
 
-      // gRPC runs a method with a single request here.
+      // gRPC runs the handler of a unary call here, not in onMessage.
       @Override
       public void onHalfClose() {
         if (asked == null) {

@@ -12,11 +12,12 @@ import org.apache.ratis.server.RaftConfiguration;
 import org.apache.ratis.util.ProtoUtils;
 
 /**
- * The rules that let a group elect a leader while one member is added or removed.
+ * The rules that let a Raft group elect a leader while one member is added or removed.
  *
- * <p>Ratis then wants a majority of the old members and one of the new, but the member that comes
- * or goes may refuse to vote. With a difference of one member, any majority of the old overlaps any
- * of the new. A majority of the others is therefore enough, as in Raft's single-server change.
+ * <p>Ratis then requires a majority of the old members and one of the new, but the member that
+ * joins or leaves may refuse to vote. With a difference of one member, any majority of the old
+ * overlaps any of the new. A majority of the others is therefore enough, as in Raft's single-server
+ * change.
  *
  * @param before the old members; empty unless a change is in progress
  * @param after the new members
@@ -36,7 +37,7 @@ record JointConsensus(Set<RaftPeerId> before, Set<RaftPeerId> after) {
     return peers.stream().map(RaftPeer::getId).collect(Collectors.toSet());
   }
 
-  /** Whether this member is the only one that comes or goes, so that its vote is not needed. */
+  /** Whether the member is the only one that joins or leaves, so that its vote is not needed. */
   boolean changesOnly(RaftPeerId member) {
     var changed = new HashSet<>(before);
     changed.addAll(after);
@@ -45,8 +46,9 @@ record JointConsensus(Set<RaftPeerId> before, Set<RaftPeerId> after) {
   }
 
   /**
-   * Whether this member must not get the joint entry yet. One that leaves stops voting when it has
-   * the entry, and the others need its vote until a majority of them has the entry too.
+   * Whether the member must not get the joint configuration entry yet. A leaving member stops
+   * voting when it has the entry, and the others need its vote until a majority of them has the
+   * entry too.
    */
   boolean isTooEarlyFor(RaftPeerId member, Predicate<RaftPeerId> hasStored) {
     return changesOnly(member)

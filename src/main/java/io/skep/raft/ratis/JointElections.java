@@ -15,8 +15,9 @@ import org.apache.ratis.server.RaftServerRpc;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Applies {@link JointConsensus} to Ratis's elections. It wraps a member's transport, and counts
- * the vote that is not needed as given.
+ * A proxy around Ratis's transport that keeps elections possible during a membership change. If
+ * just one member joins or leaves, its vote is not needed (see {@link JointConsensus}), so the
+ * proxy grants that vote locally instead of sending the request.
  */
 public final class JointElections implements InvocationHandler {
   private final RaftServer server;
@@ -35,7 +36,7 @@ public final class JointElections implements InvocationHandler {
             new JointElections(server, transport));
   }
 
-  /** Ratis's own transport of this server. */
+  /** Returns the server's transport without this proxy. */
   static RaftServerRpc unwrap(RaftServer server) {
     var rpc = server.getServerRpc();
     return rpc instanceof Proxy && Proxy.getInvocationHandler(rpc) instanceof JointElections wrapper
@@ -69,7 +70,6 @@ public final class JointElections implements InvocationHandler {
     return false;
   }
 
-  /** The reply to a request for a vote. */
   static RequestVoteReplyProto vote(RequestVoteRequestProto request, boolean granted) {
     var asking = request.getServerRequest();
     return RequestVoteReplyProto.newBuilder()

@@ -5,8 +5,8 @@ import java.util.concurrent.TimeUnit;
 import org.apache.ratis.util.AwaitForSignal;
 
 /**
- * Wakes one thread, even if that has not begun to wait yet. Ratis's own signal is lost then, and an
- * entry stays unsent until the next heartbeat.
+ * Wakes one thread, even if the signal comes before the thread starts to wait. Ratis's own class
+ * loses such a signal, which leaves a log entry unsent until the next heartbeat.
  */
 final class KeptSignal extends AwaitForSignal {
   private final Semaphore signals = new Semaphore(0);

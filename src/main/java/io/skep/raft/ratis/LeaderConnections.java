@@ -18,8 +18,9 @@ import org.apache.ratis.thirdparty.io.grpc.Status;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tracks the connections from the leader to this member. Also receives the additional request that
- * {@link LeaderFailureDetector} sends: whether this member has lost the leader too.
+ * Tracks the gRPC connections from the Raft leader to this member. Also intercepts the probes with
+ * which another member's {@link LeaderFailureDetector} asks whether this one has lost the leader
+ * too. A probe is a specially marked vote request.
  */
 public final class LeaderConnections extends ServerTransportFilter implements ServerInterceptor {
   private static final Attributes.Key<Connection> CONNECTION = Attributes.Key.create("skep-line");
@@ -28,24 +29,23 @@ public final class LeaderConnections extends ServerTransportFilter implements Se
   private final AtomicLong changes = new AtomicLong();
   private volatile @Nullable Follower follower;
 
-  /** Handles the events. Both methods are called on gRPC threads and may take some time. */
+  /** Handles closed connections and probes. May be called on gRPC threads. */
   interface Follower {
-    /** A connection from the leader was closed. */
+    /** Called when a connection from the leader was closed. */
     void ended();
 
-    /** Answers a request of the failure detector; null if that is not possible. */
+    /** Returns the reply to a probe; null if the leader's state cannot be checked. */
     @Nullable RequestVoteReplyProto answer(RequestVoteRequestProto request);
 
-    /** Whether this is a request of the failure detector, and not one of Ratis. */
+    /** Whether the request is a probe, and not a real vote request from Ratis. */
     boolean isAsked(RequestVoteRequestProto request);
   }
 
-  /** A connection, with the member that has sent entries or heartbeats on it as the leader. */
+  /** An incoming connection. Its leader is set when entries or a heartbeat arrive on it. */
   private static final class Connection {
     volatile @Nullable RaftPeerId leader;
   }
 
-  /** Sets the handler for the events. */
   public void tell(Follower whom) {
     follower = whom;
   }
@@ -55,7 +55,7 @@ public final class LeaderConnections extends ServerTransportFilter implements Se
     return changes.get();
   }
 
-  /** Whether a connection from this member as the leader is open. */
+  /** Whether a connection is open on which the given leader has sent entries or heartbeats. */
   boolean isOpenFrom(RaftPeerId leader) {
     return open.stream().anyMatch(line -> leader.equals(line.leader));
   }
@@ -83,7 +83,6 @@ public final class LeaderConnections extends ServerTransportFilter implements Se
     return new LeaderListener<>(call, next.startCall(call, headers));
   }
 
-  /** Intercepts the messages of a call. */
   private final class LeaderListener<Q, R> extends SimpleForwardingServerCallListener<Q> {
     private final ServerCall<Q, R> call;
     private boolean asked;

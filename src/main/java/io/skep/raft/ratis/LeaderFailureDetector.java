@@ -25,20 +25,22 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Detects at once that the leader's process has ended, without waiting for an election timeout.
+ * Detects that the Raft leader's process has died, without waiting for an election timeout.
  *
  * <p>When a process is killed, the kernel closes its connections and its port. A follower that sees
- * both asks the other members. If a majority sees the same and has no newer log, the follower
- * becomes a candidate. This is like Ratis's pre-vote, but with another question: Ratis asks whether
- * the others have not heard from the leader for an election timeout. The detector does not react if
- * a leader has only lost a connection, renews its certificate or hangs, since its port is still
- * open. It also does not react if the leader's host is down, since connection attempts are not
- * refused then. In these cases the normal election timeout applies.
+ * both sends a probe to the other members. If a majority sees the same and has no newer log, the
+ * follower becomes a candidate. This is like Ratis's pre-vote, which instead asks whether the
+ * others have not heard from the leader for an election timeout.
+ *
+ * <p>The detector does not react if a leader has only lost a connection, renews its certificate or
+ * hangs, because its port is still open. It also does not react if the leader's host is down,
+ * because connection attempts are not refused then. In these cases the normal election timeout
+ * applies.
  */
 public final class LeaderFailureDetector implements LeaderConnections.Follower {
   private static final Logger LOG = LoggerFactory.getLogger(LeaderFailureDetector.class);
 
-  /** A group id that does not exist. It distinguishes this request from Ratis's own pre-votes. */
+  /** A group id that does not exist, which distinguishes a probe from Ratis's own pre-votes. */
   private static final ByteString QUESTION =
       ByteString.copyFrom(new byte[] {1, 1, 1, 1, 1, 1, 1, 1, 1, 1, 1, 1, 1, 1, 1, 1});
 
@@ -46,12 +48,12 @@ public final class LeaderFailureDetector implements LeaderConnections.Follower {
   private static final long TURN_NANOS = TimeUnit.MILLISECONDS.toNanos(150);
 
   /**
-   * The polling interval. A dying process closes its connections and its port one by one, and other
-   * members may notice it later.
+   * Polling is needed because a dying process closes its connections and its port one by one, and
+   * other members may notice that later.
    */
   private static final long LOOK_AGAIN_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
 
-  /** The attempts are counted, not timed, as a busy host can stall for longer than all of them. */
+  /** A count, not a deadline, because a busy host can stall for longer than all attempts take. */
   private static final int ATTEMPTS = 10;
 
   private static final long ANSWERS_MILLIS = 200;
@@ -75,6 +77,7 @@ public final class LeaderFailureDetector implements LeaderConnections.Follower {
   /** The leader that this member follows, with its term and the members. */
   private record Led(long term, RaftPeer leader, Collection<RaftPeer> members) {}
 
+  /** Returns null unless this member follows a known leader in a stable configuration. */
   private @Nullable Led led() throws IOException {
     var division = server.getDivision(group);
     var info = division.getInfo();
@@ -123,10 +126,7 @@ public final class LeaderFailureDetector implements LeaderConnections.Follower {
     return id.toString();
   }
 
-  /**
-   * The position of this member among the remaining ones, sorted by id. The first one, 0, becomes a
-   * candidate first.
-   */
+  /** This member's position, from 0, among the non-leaders by id: the order of candidacies. */
   static int turn(Collection<String> members, String leader, String self) {
     return (int)
         members.stream().filter(each -> !each.equals(leader) && each.compareTo(self) < 0).count();
@@ -219,6 +219,7 @@ public final class LeaderFailureDetector implements LeaderConnections.Follower {
     }
   }
 
+  /** Starts an election by faking a leadership transfer from the failed leader to this member. */
   private boolean stand(Led led) throws IOException {
     var last = last();
     if (last == null) {

@@ -2,25 +2,19 @@ package io.skep.raft.ratis;
 
 import java.nio.file.Path;
 
-/**
- * Thrown when the Raft log contains invalid data. Starting anyway would lose acknowledged writes.
- */
+/** Thrown when the Raft log is damaged. Starting anyway would lose acknowledged writes. */
 public final class LogCorruptException extends RuntimeException {
   private static final long serialVersionUID = 1L;
 
   private final transient Path file;
   private final long offset;
 
-  /**
-   * Creates an exception with the file, the offset of the damaged record in bytes, and the error.
-   */
   public LogCorruptException(Path file, long offset, String what) {
     super(file + " is corrupt at offset " + offset + ": " + what);
     this.file = file;
     this.offset = offset;
   }
 
-  /** The damaged file. */
   public Path file() {
     return file;
   }

@@ -13,12 +13,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Checks the Raft log before Ratis opens it.
+ * Checks the segment files of the Raft log before Ratis opens them.
  *
  * <p>Ratis alone would reject an incomplete last record if the file is padded, and would silently
- * drop everything after a damaged size field. This check has one rule: what an interrupted last
- * write can leave behind is truncated and logged; any other damage is an error with file and
- * offset.
+ * drop everything after a damaged size field. Here, a torn last write is truncated and logged; any
+ * other damage is an error with file and offset.
  */
 public final class LogInspection {
   private static final Logger LOG = LoggerFactory.getLogger(LogInspection.class);
@@ -58,12 +57,7 @@ public final class LogInspection {
     private static final Extent EMPTY = new Extent(-1, -1);
   }
 
-  /**
-   * Where to append the next entry of a checked log: after the last entry of the open file, or in a
-   * new file.
-   *
-   * @param next the index of that entry
-   */
+  /** Where to append entry {@code next} to a checked log: in the open segment or a new one. */
   static End openSegment(Path directory, long next) throws IOException {
     var segments = segments(directory);
     if (segments.isEmpty() || !segments.getLast().isOpen()) {
@@ -81,16 +75,17 @@ public final class LogInspection {
     return new End(file, offset);
   }
 
-  /** A position in a file of the log, in bytes. */
+  /** A byte offset in a segment file. */
   record End(Path file, long offset) {}
 
-  /** Deletes the log, if a checkpoint includes all of its entries. */
+  /** Deletes all segments. Only safe if a checkpoint (Raft snapshot) includes all entries. */
   static void removeAll(Path directory) throws IOException {
     for (var segment : segments(directory)) {
       Files.delete(segment.file());
     }
   }
 
+  /** Checks a segment, and returns the index that follows its last entry. */
   private static long check(Segment segment) throws IOException {
     var content = SegmentFile.read(segment.file());
     if (segment.isOpen() && content.isBlank()) {
@@ -140,7 +135,7 @@ public final class LogInspection {
     }
   }
 
-  /** The files of a log, in order; none if the directory does not exist. */
+  /** The segments of a log, in order; none if the directory does not exist. */
   static List<Segment> segments(Path directory) throws IOException {
     if (!Files.isDirectory(directory)) {
       return List.of();

@@ -7,9 +7,9 @@ import org.apache.ratis.util.LifeCycle;
 import org.apache.ratis.util.LifeCycle.State;
 
 /**
- * Changes the state of a Ratis member, for which Ratis has no API. A member waits for its addition
- * in the state {@code STARTING}, without an election timer. Ratis locks the member for its own
- * changes too.
+ * Changes the life cycle state of a Ratis member by reflection, because Ratis has no API for it. A
+ * joining member waits to be added in the state {@code STARTING}, without an election timer. The
+ * methods synchronize on the member, as Ratis does for its own state changes.
  */
 record MemberLifeCycle(RaftServer.Division member) {
   boolean isWaiting() {
@@ -18,12 +18,12 @@ record MemberLifeCycle(RaftServer.Division member) {
     }
   }
 
-  /** Whether its log names it, among the old or the new members. */
+  /** Whether the configuration in the member's log includes it, as an old or a new member. */
   boolean isNamed() {
     return member.getRaftConf().getPeer(member.getId()) != null;
   }
 
-  /** Ends the wait if its log names it among the new members. */
+  /** Starts a waiting member as a follower if its log lists it among the new members. */
   void runIfAdded() {
     synchronized (member) {
       if (isWaiting() && JointConsensus.of(member.getRaftConf()).after().contains(member.getId())) {
@@ -37,7 +37,7 @@ record MemberLifeCycle(RaftServer.Division member) {
     }
   }
 
-  /** Has Ratis answer a request for a vote even if the member waits. It then goes on waiting. */
+  /** Runs Ratis's handler for a vote request, even on a waiting member, which keeps waiting. */
   void asVoter(Runnable answer) {
     synchronized (member) {
       if (isWaiting()) {
@@ -49,9 +49,10 @@ record MemberLifeCycle(RaftServer.Division member) {
         return;
       }
     }
-    answer.run(); // May wait for the election timer, which takes the lock.
+    answer.run(); // Unlocked: may wait for the election timer, which takes the lock.
   }
 
+  /** Ratis votes only in the state {@code RUNNING}, so this enters that state temporarily. */
   private void runBriefly(Runnable answer) throws ReflectiveOperationException {
     var state = (LifeCycle) opened(member.getClass().getDeclaredField("lifeCycle")).get(member);
     var role = opened(member.getClass().getDeclaredField("role")).get(member);

@@ -14,8 +14,8 @@ import org.apache.ratis.metrics.Timekeeper;
 import org.apache.ratis.util.TimeDuration;
 
 /**
- * Discards the measurements of Ratis, which finds this class as a service. Nothing reads them, and
- * its own implementation updates a dozen histograms for each entry.
+ * Discards Ratis's metrics; Ratis finds this class through the service loader. Nothing reads the
+ * metrics, and the default implementation updates a dozen histograms for each log entry.
  */
 public final class NoMetrics extends MetricRegistries {
   private static final Timekeeper NO_TIMER = () -> () -> 0;

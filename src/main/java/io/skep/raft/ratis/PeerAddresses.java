@@ -29,15 +29,14 @@ public final class PeerAddresses {
   private final Map<RaftPeerId, String> used = new HashMap<>();
   private final Map<RaftPeerId, Redirect> redirects = new ConcurrentHashMap<>();
 
-  /** A member is called at {@code actual} as long as the configuration has {@code configured}. */
+  /** Connect to a member at {@code actual} as long as its address is {@code configured}. */
   private record Redirect(String configured, String actual) {}
 
-  /** Follows the members of this server. */
   public PeerAddresses(RaftServer server) {
     this.server = server;
   }
 
-  /** Makes {@link #follow} use another address for a member, until the group commits a new one. */
+  /** Makes {@link #follow} use another address for a member, until a new one is committed. */
   public void redirect(RaftPeer member, String address) {
     redirects.put(member.getId(), new Redirect(member.getAddress(), address));
   }
@@ -77,7 +76,7 @@ public final class PeerAddresses {
     }
   }
 
-  /** Closes the connection of an entry once it is replaced; before, Ratis would open it again. */
+  /** Closes the connection of a replaced proxy entry. If closed earlier, Ratis would reopen it. */
   private static void disconnect(Object entry) throws ReflectiveOperationException {
     var take = entry.getClass().getDeclaredMethod("setNullProxyAndClose");
     take.setAccessible(true);
@@ -90,7 +89,7 @@ public final class PeerAddresses {
     }
   }
 
-  /** Reads a private field, since Ratis has no API to replace an address. */
+  /** Reads a private field, because Ratis has no API to replace an address. */
   private static Object hidden(String field, PeerProxyMap<?> proxies)
       throws ReflectiveOperationException {
     var found = PeerProxyMap.class.getDeclaredField(field);

@@ -23,12 +23,13 @@ import org.apache.ratis.thirdparty.io.grpc.Status;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Accepts messages only from current managers, and only in their own name. The TLS handshake checks
- * a peer once, but connections stay open for long, so each message is checked again.
+ * Accepts gRPC messages only from current managers, and only with their own id as the sender. The
+ * TLS handshake checks a peer once, but connections are long-lived, so each message is checked
+ * again.
  *
- * <p>In addition to Raft's own messages, members may only request a membership change, which a
- * leaving leader needs to have itself removed by the next one. Ratis would also let members write
- * to the log, remove another member's group and delete its directory.
+ * <p>Besides Raft's own messages, members may only request a membership change, which a leaving
+ * leader needs to have itself removed by the next one. Ratis alone would also let members write to
+ * the log, remove another member's group and delete its directory.
  */
 final class PeerAuthenticator implements ServerInterceptor {
   private final String self;
@@ -101,17 +102,15 @@ final class PeerAuthenticator implements ServerInterceptor {
     }
   }
 
-  /**
-   * Whether the sender in a message is the authenticated member. Raft itself does not check that.
-   */
+  /** Whether a message's sender id is the authenticated member. Ratis does not check that. */
   static boolean isInNameOf(String member, Object message) {
     RaftRpcRequestProto request = header(message);
     return request == null || request.getRequestorId().toStringUtf8().equals(member);
   }
 
   /**
-   * Whether a message is addressed to no other member. One that has got the former address of
-   * another must not answer in its place, or it would count twice for a majority.
+   * Whether a message is addressed to this member, or to nobody. A member that has taken over
+   * another's IP address must not respond in its place, or it would count twice for a majority.
    */
   static boolean isFor(String self, Object message) {
     RaftRpcRequestProto request = header(message);

@@ -18,13 +18,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps a connection open to every other member, also on followers.
+ * Keeps a connection open to every other Raft member, also on followers.
  *
  * <p>In Raft, only the leader sends messages to the others. When it fails, the remaining members
  * first have to connect to each other to vote. The TLS handshake of a cold JVM takes a third of a
- * second, which is longer than an election timeout. To avoid that, each member sends the others a
- * vote request for a group that does not exist. They reject it without any effect on their state.
- * It does so often while members or their connections change, and rarely otherwise.
+ * second, which is longer than an election timeout. To avoid that, each member pings the others
+ * with a vote request for a group that does not exist, which they reject without any effect. Pings
+ * are frequent for a while after members or connections have changed, and rare otherwise.
  */
 public final class PeerConnections {
   private static final Logger LOG = LoggerFactory.getLogger(PeerConnections.class);
@@ -47,7 +47,7 @@ public final class PeerConnections {
     this.incoming = incoming;
   }
 
-  /** Sends the requests if they are due; returns at once. Can be called often, by one thread. */
+  /** Sends the pings if they are due, without blocking. Can be called often, by one thread. */
   public void keep(Collection<RaftPeer> members) {
     long now = System.nanoTime();
     var state = List.of(Set.copyOf(members), incoming.changes());
@@ -61,7 +61,7 @@ public final class PeerConnections {
     }
   }
 
-  /** Members with a pending request are skipped. */
+  /** Pings all other members, except those whose previous ping is still pending. */
   private void greet(Iterable<RaftPeer> members) {
     for (var peer : members) {
       if (!peer.getId().equals(server.getId()) && asked.add(peer.getId())) {

@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A follower learns the commit index with the next entry or heartbeat. To make this faster,
  * Ratis can write each commit index to the log, but then every member has to write and sync another
- * entry. Instead, the leader sends a message without an entry, see {@link Senders#tell}.
+ * entry. Instead, the leader sends an extra heartbeat, see {@link Senders#tell}.
  *
  * <p>Ratis creates this class by its name, so the constructor must be public.
  */
@@ -46,7 +46,7 @@ public final class PeerRpc implements RpcType {
     private final Map<RaftPeerId, LogAppender> all = new ConcurrentHashMap<>();
     private volatile @Nullable QuorumCheck quorumCheck;
 
-    /** Creates an instance and registers it with the parameters, where the transport finds it. */
+    /** Creates an instance and puts it into the parameters, where the transport finds it. */
     public static Senders of(Parameters parameters) {
       var senders = new Senders();
       parameters.put(SENDERS, senders, Senders.class);
@@ -73,7 +73,7 @@ public final class PeerRpc implements RpcType {
       }
     }
 
-    /** Sends one follower all that is committed, without delay. */
+    /** Sends one follower everything that is committed, without the batching delay. */
     public void hurry(String follower) {
       if (all.get(RaftPeerId.valueOf(follower)) instanceof ThriftyAppender sender
           && sender.isRunning()) {
@@ -87,8 +87,8 @@ public final class PeerRpc implements RpcType {
 
     /**
      * Makes the leader check whether members that are being added still respond. Ratis checks this
-     * only when it is idle: with continuous writes it would wait for a dead one forever, and could
-     * make no other membership change.
+     * only when it is idle: with continuous writes it would wait for a dead member forever, and
+     * could make no other membership change.
      */
     public void pressNewcomers() {
       for (var sender : all.values()) {
@@ -100,8 +100,8 @@ public final class PeerRpc implements RpcType {
     }
 
     /**
-     * Stops the appenders of former members. A leader that was elected during a removal keeps one,
-     * which would get in the way of the next one if that member were added again.
+     * Stops the appenders of removed members. A leader that was elected during a removal retains
+     * the member's appender, which would conflict with a new one if the member were added again.
      */
     public void dropFormerMembers() {
       for (var sender : all.values()) {
@@ -109,15 +109,12 @@ public final class PeerRpc implements RpcType {
         if (sender.isRunning()
             && !leader.isFollowerBootstrapping(sender.getFollower())
             && sender.getServer().getRaftConf().getPeer(sender.getFollowerId()) == null) {
-          leader.restart(sender); // Starts a new one only for a member.
+          leader.restart(sender); // Only stops the appender of a non-member.
         }
       }
     }
 
-    /**
-     * Sends the commit index to each follower that does not have it yet. Returns at once whether
-     * there was one.
-     */
+    /** Triggers a heartbeat to each follower that lacks the commit index; false if none does. */
     public boolean tell() {
       boolean told = false;
       for (var sender : all.values()) {

@@ -28,8 +28,9 @@ import org.apache.ratis.thirdparty.io.netty.handler.ssl.SslProvider;
 import org.apache.ratis.thirdparty.io.netty.handler.ssl.SupportedCipherSuiteFilter;
 
 /**
- * Builds Ratis's gRPC server and its clients with mutual TLS 1.3. The TLS contexts are made here,
- * because Netty's builder first tests itself with an RSA key, which slows down a manager's start.
+ * Builds Ratis's gRPC server and its clients with mutual TLS 1.3. The TLS contexts are created
+ * here, because Netty's builder first runs a self-test with an RSA key, which slows down a
+ * manager's start.
  *
  * @param guards adds the interceptors that authorize and observe requests
  */
@@ -44,16 +45,11 @@ public record PeerTls(TransportSecurity security, GrpcServices.Customizer guards
    */
   private static final int NO_TICKETS_SECONDS = 7 * 24 * 3_600 + 1;
 
-  /**
-   * This logger reports each broken connection with a stack trace; Ratis logs the same in one line.
-   */
+  /** Silenced, because gRPC logs a stack trace per broken connection; Ratis logs one line. */
   private static final Logger BROKEN_CONNECTIONS =
       Logger.getLogger("org.apache.ratis.thirdparty.io.grpc");
 
-  /**
-   * Loads the transport's libraries, unless that has been done. It is synchronized, because two
-   * threads that initialize the same classes could wait for each other.
-   */
+  /** Initializes the transport's classes. Synchronized, because two threads could deadlock. */
   public static synchronized void loadLibraries() {
     BROKEN_CONNECTIONS.setLevel(Level.SEVERE);
     for (Class<?> type : List.of(NettyServerBuilder.class, JdkSslContext.class)) {
@@ -74,7 +70,7 @@ public record PeerTls(TransportSecurity security, GrpcServices.Customizer guards
       RequestGuard guard,
       JoiningMember joining) {
     loadLibraries();
-    // For a RaftClient, which is only needed for some changes of the members.
+    // This configuration is for a RaftClient, which only some membership changes need.
     var builder = GrpcTlsConfig.newBuilder();
     builder
         .setKeyManager(security.keyManager())

@@ -18,47 +18,40 @@ import org.apache.ratis.server.leader.LogAppender;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Confirms that a majority still follows this member. A leader must do this before it answers a
+ * Confirms that a majority still follows this Raft leader, which it must know before it serves a
  * linearizable read.
  *
  * <p>A follower confirms by replying to any message that was sent after the check began. This does
  * not depend on clocks, so it is correct even if a process was suspended: a leader that has a
  * majority after the check began cannot have been replaced before. A time-based lease would not be
- * safe, since followers of Ratis vote for a candidate with a higher term even if they have just
+ * safe, because followers of Ratis vote for a candidate with a higher term even if they have just
  * heard from their leader, and {@link LeaderFailureDetector} does not wait for a timeout at all.
  *
  * <p>Ratis has its own check for linearizable reads. But version 3.3 skips it if an earlier one
  * succeeded and nothing was committed since, so a leader that was disconnected would continue to
- * answer.
+ * serve reads.
  */
 public final class QuorumCheck {
-  /** The time after which a check fails. */
   private static final long LIMIT_MILLIS = 2_000;
 
   private final RaftServer.Division division;
+
+  /** The latest log appender for each follower. */
   private final Map<RaftPeerId, LogAppender> senders;
+
   private final List<PendingCheck> open = new ArrayList<>();
 
-  /**
-   * Creates a check.
-   *
-   * @param division this member
-   * @param senders the latest log appender for each follower
-   */
   public QuorumCheck(RaftServer.Division division, Map<RaftPeerId, LogAppender> senders) {
     this.division = division;
     this.senders = senders;
   }
 
-  /** The state of a follower's appender when a check began: later messages have higher call ids. */
+  /** A follower's appender when a check began, and the call id of its next message. */
   private record Sent(LogAppender by, long next) {}
 
   private record PendingCheck(
       long term, Map<RaftPeerId, Sent> before, Set<RaftPeerId> yes, CompletableFuture<Long> told) {
-    /**
-     * Whether no message was sent in between, so that a later check can share the result of this
-     * one.
-     */
+    /** Whether no message was sent since this check began, so that a new check can share it. */
     boolean isTheSameAs(long otherTerm, Map<RaftPeerId, Sent> now) {
       return term == otherTerm && before.equals(now);
     }
@@ -67,9 +60,9 @@ public final class QuorumCheck {
   /**
    * Asks the other members to confirm that this one is the leader.
    *
-   * @return the term in which it was the leader, with all earlier terms applied, at some time after
-   *     this call; 0 if it was not, or if that is not known after two seconds. Completes at once or
-   *     on a separate thread
+   * @return the term in which this member was the leader, with all earlier terms applied, at some
+   *     time after this call; 0 if it was not, or if that is not known after two seconds. Completes
+   *     immediately or on a separate thread
    */
   public CompletableFuture<Long> confirm() {
     var info = division.getInfo();
@@ -108,7 +101,7 @@ public final class QuorumCheck {
     return question.told();
   }
 
-  /** Asks a follower only if the quicker ones have not answered in time. */
+  /** Sends a slow follower a heartbeat only if the faster ones have not confirmed in time. */
   private static void askLater(LogAppender spare, PendingCheck question) {
     var _ =
         question

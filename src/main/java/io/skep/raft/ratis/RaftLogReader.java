@@ -4,23 +4,18 @@ import java.io.IOException;
 import java.nio.file.Path;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 
-/** Reads the entries of a Raft log from its files, which are not changed. */
+/** Reads the entries of a Raft log from Ratis's segment files, without changing the files. */
 public final class RaftLogReader {
   private RaftLogReader() {}
 
-  /** Gets the entries. */
   public interface Entries {
-    /**
-     * An entry.
-     *
-     * @param data what the state machine applies; empty for entries that Raft uses internally
-     */
+    /** Receives one log entry. The data is empty for entries that Raft uses internally. */
     void entry(long term, long index, byte[] data);
   }
 
   /**
-   * Passes on all entries from an index, in order. An incomplete record at the end is left out: a
-   * crash has interrupted it, or it is being written.
+   * Passes all entries from an index on to the consumer, in order. An incomplete record at the end
+   * is skipped: a crash has interrupted it, or it is still being written.
    *
    * @param directory Ratis's directory {@code current}; without a log there are no entries
    * @throws LogCorruptException if an entry is damaged or missing

@@ -33,16 +33,13 @@ public final class RaftMetadataFiles {
   private static final String TERM = "term";
   private static final String VOTE = "votedFor";
 
-  /**
-   * More terms than can have passed since the last copy, which is made within a second of each
-   * change.
-   */
+  /** More terms than can have passed since the last copy, which is at most a second late. */
   private static final long UNKNOWN_TERMS = 1_000;
 
   private final Path folder;
   private final Map<String, FileTime> copied = new HashMap<>();
 
-  /** Creates the files for Ratis's directory {@code current}. */
+  /** Manages the files in Ratis's directory {@code current}. */
   public RaftMetadataFiles(Path folder) {
     this.folder = folder;
   }
@@ -125,7 +122,7 @@ public final class RaftMetadataFiles {
         : OptionalLong.empty();
   }
 
-  /** The text that Ratis reads as a term and the vote given in it. */
+  /** Encodes a term and the vote cast in it, in the format of {@code raft-meta}. */
   public static byte[] text(long term, String vote) throws IOException {
     var noted = new Properties();
     noted.setProperty(TERM, Long.toString(term));

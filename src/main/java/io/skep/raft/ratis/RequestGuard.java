@@ -12,11 +12,11 @@ import org.apache.ratis.thirdparty.io.grpc.ServerInterceptor;
 import org.apache.ratis.thirdparty.io.grpc.Status;
 
 /**
- * Refuses requests of other members before Ratis sees them.
+ * A gRPC interceptor that refuses certain requests of other Raft members before Ratis sees them.
  *
- * @param mayLead whether this member accepts a transfer of the leadership. Each new term makes all
- *     members allocate a new file, so managers with full disks must not pass the leadership around.
- * @param mayAppend whether it accepts these entries, or this heartbeat, of a leader
+ * @param mayLead whether this member accepts a leadership transfer. Each new term makes all members
+ *     allocate a log segment, so managers with full disks must not pass the leadership around.
+ * @param mayAppend whether this member accepts a leader's entries or heartbeat
  */
 public record RequestGuard(BooleanSupplier mayLead, Predicate<AppendEntriesRequestProto> mayAppend)
     implements ServerInterceptor {
@@ -34,7 +34,7 @@ public record RequestGuard(BooleanSupplier mayLead, Predicate<AppendEntriesReque
     return new SimpleForwardingServerCallListener<>(next.startCall(call, headers)) {
       @Override
       public void onMessage(Q message) {
-        // The member is about to stop, which ends the call.
+        // A refused message gets no reply: the member is about to stop, which ends the call.
         if (!(message instanceof AppendEntriesRequestProto entries) || mayAppend.test(entries)) {
           super.onMessage(message);
         }

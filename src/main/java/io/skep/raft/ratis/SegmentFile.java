@@ -25,10 +25,7 @@ final class SegmentFile {
   private static final int TERM_TAG = 0x08;
   private static final int INDEX_TAG = 0x10;
 
-  /**
-   * The maximum size of an entry's first two fields: two tags, and two numbers of at most ten
-   * bytes.
-   */
+  /** The maximum size of an entry's term and index: two protobuf tags and two varints. */
   private static final int FIRST_FIELDS_BYTES = 22;
 
   private final byte[] bytes;
@@ -88,8 +85,8 @@ final class SegmentFile {
   }
 
   /**
-   * Whether the damage at {@code offset} can result from an interrupted last write: bytes may be
-   * missing (truncated or still zero) but not different, and no complete record may follow.
+   * Whether the damage at {@code offset} can result from a torn (interrupted) last write: bytes may
+   * be missing (truncated or still zero) but not different, and no complete record may follow.
    *
    * @param expectedIndex the Raft index that the incomplete entry should have
    */
@@ -108,10 +105,7 @@ final class SegmentFile {
         || hasZeroSector(offset, (int) size.end());
   }
 
-  /**
-   * Whether the existing part of the entry has the expected index. Also true if that part is too
-   * short to tell.
-   */
+  /** Whether the written part of the entry has the expected index, or is too short to tell. */
   private boolean beginsAsEntry(int offset, long expectedIndex) {
     var size = sizeAt(offset);
     if (size == null || dataEnd - size.body() < FIRST_FIELDS_BYTES) {
@@ -147,10 +141,7 @@ final class SegmentFile {
     return false;
   }
 
-  /**
-   * Whether the entry is complete and matches its checksum, so that only the size field is damaged.
-   * That cannot result from an interrupted write.
-   */
+  /** Whether the entry matches its checksum despite a wrong size; no torn write causes that. */
   private boolean onlyItsSizeIsWrong(int offset) {
     for (int prefix = 1; prefix <= 5 && offset + prefix < dataEnd; prefix++) {
       int body = offset + prefix;
@@ -235,7 +226,7 @@ final class SegmentFile {
     return ByteBuffer.wrap(bytes).getInt(offset);
   }
 
-  /** The size in a record's size field; null if it is not valid. */
+  /** Parses a record's varint size field; null if the field is not valid. */
   private @Nullable Size sizeAt(int offset) {
     int length = 0;
     for (int at = offset, shift = 0; at < dataEnd && shift < 35; at++, shift += 7) {
@@ -255,7 +246,7 @@ final class SegmentFile {
     return end;
   }
 
-  /** The start of an entry and its length according to the size field, in bytes. */
+  /** The offset of an entry and its length according to the size field, in bytes. */
   private record Size(int body, int length) {
     long end() {
       return (long) body + length + CRC_BYTES;

@@ -3,19 +3,20 @@ package io.skep.raft.ratis;
 import java.util.Collection;
 
 /**
- * How quickly a follower has answered. A commit needs only a majority, so only the quickest
- * followers need an entry at once.
+ * How far a Raft follower has replicated the log, for ranking the followers by speed. A commit
+ * needs only a majority, so only the fastest followers need an entry immediately.
  *
- * @param awaited whether a client of this follower waits for what it stores
- * @param stored the index of the last entry that it has confirmed
- * @param storedAt when it did so, as {@link System#nanoTime}
+ * @param awaited whether a client of this follower is waiting for new entries to reach it
+ * @param stored the index of the last entry that the follower has acknowledged
+ * @param storedAt the time of that acknowledgement, by {@link System#nanoTime}
  */
 record Standing(boolean awaited, long stored, long storedAt) {
 
   /**
-   * Whether the leader has a majority with followers that are ahead of this one.
+   * Whether entries for this follower can be delayed: no client waits for them, and the leader has
+   * a majority with the followers that are ahead.
    *
-   * @param voters the size of the group, with the leader
+   * @param voters the size of the group, including the leader
    */
   boolean isSpare(Collection<Standing> followers, int voters) {
     int ahead = 0;

@@ -17,15 +17,15 @@ import org.apache.ratis.server.raftlog.RaftLogIOException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sends entries to a follower, but in batches while the majority does not need it (see {@link
- * Standing}). A message and its fsync cost far more than an entry in it. To Raft, this looks like a
- * slower link.
+ * A Ratis log appender that batches the entries for a follower while faster followers form a
+ * majority without it (see {@link Standing}), because a message and its fsync cost far more than
+ * one more entry in the message. To Raft, this looks like a slower link.
  */
 final class ThriftyAppender extends GrpcLogAppender {
-  /** The least time between two batches, and so the delay of a write if a quick follower fails. */
+  /** The minimum time between two batches, and so a write's delay if a fast follower fails. */
   static final long BATCH_NANOS = TimeUnit.MILLISECONDS.toNanos(40);
 
-  /** How long after a forwarded request the next one is expected. */
+  /** How long batching stays off after the follower forwarded a request, since more may come. */
   private static final long AWAITED_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
   private final Map<RaftPeerId, LogAppender> all;
@@ -36,7 +36,6 @@ final class ThriftyAppender extends GrpcLogAppender {
   private volatile long storedAt;
   private volatile boolean withholds;
 
-  /** Creates one of all appenders of a leader. */
   ThriftyAppender(
       RaftServer.Division server,
       LeaderState state,
@@ -46,7 +45,7 @@ final class ThriftyAppender extends GrpcLogAppender {
     this.all = all;
   }
 
-  /** The follower has replied. */
+  /** Records the follower's progress after a reply. */
   void heard(AppendEntriesReplyProto reply) {
     noteWholeLog(reply);
     long match = getFollower().getMatchIndex();
@@ -57,8 +56,9 @@ final class ThriftyAppender extends GrpcLogAppender {
   }
 
   /**
-   * Ratis learns what a follower has only from replies to entries. A new member that got them all
-   * in an earlier attempt is sent none, and would not be added before the next write.
+   * Sets the match index of a joining member that already has the whole log. Ratis updates that
+   * index only from replies to entries. A member that got all entries in an earlier attempt to join
+   * is sent none, and would not be added before the next write.
    */
   private void noteWholeLog(AppendEntriesReplyProto reply) {
     var follower = getFollower();
@@ -71,11 +71,11 @@ final class ThriftyAppender extends GrpcLogAppender {
     }
   }
 
-  /** A client of the follower waits for all that is committed. */
+  /** Sends everything committed immediately, because a client of the follower is waiting. */
   void hurry() {
     awaitedAt = System.nanoTime();
     if (super.hasAppendEntries()) {
-      notifyLogAppender(); // The entries bring the commit index along.
+      notifyLogAppender(); // The entries also carry the commit index.
     } else if (getFollower().getCommitIndex() < getRaftLog().getLastCommittedIndex()) {
       triggerHeartbeat();
     }
@@ -90,7 +90,7 @@ final class ThriftyAppender extends GrpcLogAppender {
     return signal;
   }
 
-  /** Whether quicker followers make a majority. */
+  /** Whether faster followers form a majority, so that entries for this one can be batched. */
   boolean isSpare() {
     long now = System.nanoTime();
     var group = getServer().getRaftConf();
@@ -133,6 +133,7 @@ final class ThriftyAppender extends GrpcLogAppender {
     return request;
   }
 
+  /** False for a configuration entry that would stop a leaving member from voting too early. */
   private boolean isDue(LogEntryProto entry) {
     return !entry.hasConfigurationEntry()
         || entry.getIndex() <= getRaftLog().getLastCommittedIndex()
