@@ -7,18 +7,19 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Adds carrier threads while no virtual thread can run. One that waits while it loads a class keeps
- * its carrier. If all carriers wait like that for another virtual thread, the JVM is deadlocked.
+ * Adds carrier threads while no virtual thread can run. A virtual thread that blocks while loading
+ * a class pins its carrier. If all carriers are pinned waiting for another virtual thread, the JVM
+ * is deadlocked.
  */
 final class CarrierWatchdog {
   private static final Logger LOG = LoggerFactory.getLogger(CarrierWatchdog.class);
 
-  /** The JVM's own limit. */
+  /** The JVM's default limit on carrier threads. */
   private static final int MOST_CARRIERS = 256;
 
   private CarrierWatchdog() {}
 
-  /** Checks at this interval, and waits as long for a virtual thread. An interrupt ends it. */
+  /** Runs until interrupted. The interval is also the timeout of each probe. */
   static Thread start(Duration patience) {
     return Thread.ofPlatform().daemon().name("carrier-watchdog").start(() -> watch(patience));
   }
@@ -46,14 +47,15 @@ final class CarrierWatchdog {
     try {
       do {
         scheduler.setParallelism(Math.min(MOST_CARRIERS, 4 * scheduler.getParallelism()));
-        // The pool starts a carrier only for new work. The second try follows all that has waited.
+        // The pool starts a carrier only for new work, so submit a probe. The second probe queues
+        // behind all work that was stalled.
         var _ = virtualThreadRuns(patience);
         Thread.sleep(patience);
       } while (!virtualThreadRuns(patience));
     } finally {
       scheduler.setParallelism(usual);
     }
-    // Not earlier, as logging may load classes.
+    // Logged only after the stall, because logging may load classes.
     LOG.info("virtual threads were stalled, and went on with additional carrier threads");
   }
 }

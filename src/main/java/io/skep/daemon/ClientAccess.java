@@ -48,7 +48,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 
 /**
- * Puts together what lets clients in: their identities, the dashboard, and the ways to other nodes.
+ * Wires up client access to the API: authentication, access control, the request log, the
+ * dashboard, and proxying to the engines of other nodes.
  */
 final class ClientAccess {
   private final SwarmHost host;
@@ -78,7 +79,7 @@ final class ClientAccess {
         new TaskProxy(new NodeEngines(host, engine, node -> tunnels(host).open(gate, node)));
   }
 
-  /** Adds the routes at which other managers ask the leader. */
+  /** Adds the routes that the leader serves to other managers. */
   static void addInternal(Router.Builder routes, SwarmHost host) {
     Gate gate = new Gate(host);
     new AccessLog(gate).addTo(routes);
@@ -146,7 +147,7 @@ final class ClientAccess {
     identities.follow(live);
   }
 
-  /** Opens the server to the socket's group, and to other hosts if the settings ask for that. */
+  /** Gives the configured group access to the sockets, and opens the TLS port if one is set. */
   void open(ApiServer started) throws IOException {
     server.complete(started);
     started.giveSocketsTo(settings.all().getString("skep.api.socket-group"));

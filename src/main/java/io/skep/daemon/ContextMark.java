@@ -14,8 +14,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps a file beside the daemon's socket while its swarm lacks {@link Default#DOCKER_CONTEXT}. The
- * file outlasts the daemon, so that a command does not turn to another swarm when this one is down.
+ * Maintains a marker file beside the daemon's socket that tells the CLI to use this daemon and
+ * ignore the current Docker context. The file exists until the swarm adopts the default {@link
+ * Default#DOCKER_CONTEXT}. It outlives the daemon, so that the CLI does not switch to another swarm
+ * while this daemon is down.
  */
 final class ContextMark {
   private static final Logger LOG = LoggerFactory.getLogger(ContextMark.class);
@@ -39,7 +41,7 @@ final class ContextMark {
             .toList();
   }
 
-  /** Keeps the file up to date until the actor system ends. */
+  /** Updates the file periodically; {@code defaults} identifies the swarm's release defaults. */
   static void keep(ActorSystem<?> system, List<ListenAddress> hosts, IntSupplier defaults) {
     ContextMark mark = new ContextMark(hosts, defaults);
     var _ =

@@ -97,7 +97,7 @@ public final class Daemon implements AutoCloseable {
   private Router routes = Router.builder().build();
 
   static {
-    // For every JVM that has a daemon, also one that creates a start-up cache.
+    // Static, so that it also covers a JVM that runs a daemon only to create a start-up cache.
     CarrierWatchdog.start(Duration.ofSeconds(5));
   }
 
@@ -131,8 +131,8 @@ public final class Daemon implements AutoCloseable {
   }
 
   /**
-   * Exits at once if the start is not complete: no request has been accepted yet, and the data on
-   * disk can be recovered after a crash at any time.
+   * Stops the daemon and exits. Exits immediately if start-up is incomplete, which is safe because
+   * no request has been accepted yet and the data on disk is crash-safe.
    */
   private static void stop(@Nullable Daemon daemon) {
     if (daemon == null) {
@@ -146,7 +146,7 @@ public final class Daemon implements AutoCloseable {
     Runtime.getRuntime().halt(0);
   }
 
-  /** Ends the process if a component does not stop in time. All acknowledged writes are on disk. */
+  /** Halts the process if shutdown times out. All acknowledged writes are already on disk. */
   private static void limit(Thread stopping, Duration limit) {
     try {
       if (!stopping.join(limit)) {
@@ -243,6 +243,7 @@ public final class Daemon implements AutoCloseable {
     LOG.info("listening on {}", options.hosts());
   }
 
+  /** Builds the dependencies of the leader's control loops that come from the daemon. */
   private Duties.Outside outside(Metrics metrics, EngineProxy engineProxy, NodeEngines engines) {
     Optional<Tracing> tracing =
         Optional.of(options.settings().all().getString("skep.traces.endpoint"))
@@ -362,6 +363,7 @@ public final class Daemon implements AutoCloseable {
     return routes.build();
   }
 
+  /** Returns the current error of each unhealthy component, by component name. */
   private Map<String, String> components(SwarmHost host, ClientAccess clients) {
     Map<String, String> parts = new TreeMap<>(ComponentHealth.of(host.examined(), Instant.now()));
     clients.records().trouble().ifPresent(words -> parts.put("records", words));
@@ -397,10 +399,7 @@ public final class Daemon implements AutoCloseable {
     }
   }
 
-  /**
-   * Publishes the metrics. Called before the swarm is restored, so that a slow start can be
-   * observed.
-   */
+  /** Serves the metrics. Called before the swarm is restored, so that a slow start is visible. */
   private static ApiServer publish(
       ActorSystem<Void> system, ListenAddress.Tcp address, Metrics metrics) {
     try {

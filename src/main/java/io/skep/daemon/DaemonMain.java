@@ -17,7 +17,7 @@ public final class DaemonMain {
     System.exit(commandLine().execute(arguments));
   }
 
-  /** Returns all commands that are no clients of the API. */
+  /** Returns the commands that run locally, as opposed to the clients of the API. */
   public static CommandLine commandLine() {
     CommandLine line = new CommandLine(new SkepCommand());
     line.setParameterExceptionHandler(

@@ -13,18 +13,18 @@ import java.util.Objects;
 import java.util.stream.Stream;
 
 /**
- * Applies the levels and appenders that a log configuration gives to a logger's name in an earlier
- * release, or to a package of that name, to the logger's present name.
+ * Keeps old log configurations working after classes were renamed. Levels and appenders configured
+ * for a logger's old name, or for one of its old packages, also apply to its current name.
  */
 final class FormerLoggers {
   private static final String ROOT = "io.skep.";
 
-  /** A package or a class that has another name now. */
+  /** The old and the current name of a package or class. */
   record Move(String former, String present) {}
 
   private FormerLoggers() {}
 
-  /** Applies them now, and whenever Logback has read a changed configuration. */
+  /** Applies all renames immediately, and again whenever Logback reloads its configuration. */
   static void installIn(LoggerContext context) {
     List<Move> moves = moves();
     Runnable applyAll = () -> moves.forEach(move -> apply(move, context));
@@ -37,7 +37,7 @@ final class FormerLoggers {
         });
   }
 
-  /** Reads {@code former-loggers.txt}, whose head explains it. */
+  /** Reads {@code former-loggers.txt}; the comment at the top of that file gives the format. */
   static List<Move> moves() {
     try (InputStream in = FormerLoggers.class.getResourceAsStream("former-loggers.txt")) {
       return new String(Objects.requireNonNull(in).readAllBytes(), StandardCharsets.UTF_8)
@@ -59,7 +59,7 @@ final class FormerLoggers {
         ROOT + packages.get(1) + (whole ? "" : "." + names.getLast()));
   }
 
-  /** The level that is set closest to the logger wins, and that of its present name a tie. */
+  /** Applies one rename. The level set closest to the logger wins; on a tie, the current name's. */
   private static void apply(Move move, LoggerContext context) {
     List<Logger> former = ancestors(move.former(), move.present(), context);
     List<Logger> present = ancestors(move.present(), move.former(), context);
@@ -88,7 +88,7 @@ final class FormerLoggers {
     }
   }
 
-  /** Returns a logger and its packages, the closest first, without those of the other name. */
+  /** Returns a logger and its parents, closest first, except those shared with {@code other}. */
   private static List<Logger> ancestors(String name, String other, LoggerContext context) {
     return Stream.iterate(
             name,

@@ -32,7 +32,6 @@ import picocli.CommandLine.Spec;
     },
     synopsisSubcommandLabel = "COMMAND")
 final class JournalCommand {
-  /** The command {@code skep journal copy}. */
   @Command(
       name = "copy",
       mixinStandardHelpOptions = true,

@@ -26,7 +26,10 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/** What {@code skep journal check} and {@code skep journal repair} have in common. */
+/**
+ * The commands {@code skep journal check} and {@code skep journal repair}, which find and restore
+ * events missing from the Cassandra keyspace.
+ */
 final class KeyspaceCommand {
   private static final int SHOWN = 20;
   private static final String REPLACED =
@@ -37,7 +40,6 @@ final class KeyspaceCommand {
   @Spec(Spec.Target.MIXEE)
   private CommandSpec spec = CommandSpec.create();
 
-  /** The command {@code skep journal check}. */
   @Command(
       name = "check",
       mixinStandardHelpOptions = true,
@@ -55,7 +57,6 @@ final class KeyspaceCommand {
     }
   }
 
-  /** The command {@code skep journal repair}. */
   @Command(
       name = "repair",
       mixinStandardHelpOptions = true,
@@ -123,9 +124,11 @@ final class KeyspaceCommand {
   }
 
   /**
-   * What a command has done before the final check.
+   * The result of a command's own work, which precedes the final check.
    *
-   * @param advice what to do if events are missing
+   * @param fields the JSON output
+   * @param lines the text output
+   * @param advice what to do if events are still missing
    */
   private record Done(Map<String, Object> fields, List<String> lines, String advice) {}
 

@@ -20,13 +20,13 @@ import org.slf4j.helpers.FormattingTuple;
 import org.slf4j.helpers.MessageFormatter;
 
 /**
- * Keeps a lasting failure from flooding the log, which is often on the disk that is full. Of one
- * kind of message it lets ten pass, and then logs the last one of each minute with their number.
- * The stack trace of a kind is logged once in an hour.
+ * Rate-limits repeated log messages, so that a persistent failure does not flood the log, which is
+ * often on the very disk that is full. Ten messages of a kind pass; after that, only the last of
+ * each minute is logged, with a count. The stack trace of a kind is logged once per hour.
  *
- * <p>Warnings and errors are of one kind if they differ only in their arguments, or in words with
- * digits, since libraries log finished texts. Other messages must be equal. The filter holds for
- * all loggers and for any configuration, but not for a logger at the level DEBUG. Thread-safe.
+ * <p>Warnings and errors are of the same kind if they differ only in their arguments, or in words
+ * that contain digits, because libraries log preformatted text. Other messages must be equal. The
+ * filter applies to all loggers in any configuration, except those at level DEBUG. Thread-safe.
  */
 final class RepeatedMessages extends TurboFilter implements LoggerContextListener {
   private static final int BURST = 10;
@@ -77,7 +77,6 @@ final class RepeatedMessages extends TurboFilter implements LoggerContextListene
     this.inAMinute = inAMinute;
   }
 
-  /** Applies the filter to this log. */
   static void install(LoggerContext context) {
     Executor later =
         CompletableFuture.delayedExecutor(PERIOD, TimeUnit.NANOSECONDS, Thread::startVirtualThread);
@@ -193,7 +192,7 @@ final class RepeatedMessages extends TurboFilter implements LoggerContextListene
     return root.toString();
   }
 
-  /** Logback drops its filters when it reads a changed configuration. */
+  /** Installs the filter again, because Logback drops its filters when it reloads. */
   @Override
   public void onReset(LoggerContext context) {
     start();

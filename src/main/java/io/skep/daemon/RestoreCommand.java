@@ -153,7 +153,8 @@ final class RestoreCommand implements Callable<Integer> {
     }
     Instant now = Instant.now();
     PrintWriter err = spec.commandLine().getErr();
-    // A dry run restores for real, as only that shows whether the source is whole.
+    // A dry run restores into a temporary directory, because only a real restore shows whether the
+    // source is intact.
     Path target = consent.dryRun ? Files.createTempDirectory("skep-restore") : to;
     try (ProgressLine progress = new ProgressLine(err)) {
       SwarmRestore.Request request =

@@ -4,13 +4,13 @@ import java.io.IOException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Reports to systemd, if that has started the daemon. */
+/** Notifies systemd, if systemd started the daemon. */
 final class ServiceManager {
   private static final Logger LOG = LoggerFactory.getLogger(ServiceManager.class);
 
   private ServiceManager() {}
 
-  /** Says that the API answers. A program does it, as Java has no datagram sockets of unix. */
+  /** Runs {@code systemd-notify}, because Java has no Unix datagram sockets. */
   static void ready() throws InterruptedException {
     if (System.getenv("NOTIFY_SOCKET") == null) {
       return;

@@ -11,10 +11,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Makes the launcher create missing start-up caches in the background, for the next start. Creating
- * them before the first start would extend the downtime when a node is upgraded.
+ * Has the launcher script create missing JVM start-up caches in the background, for the next start.
+ * Creating them before the first start would extend the downtime of an upgrade.
  *
- * <p>The launcher chooses the time, and stops the creation when this process ends.
+ * <p>The launcher decides when to begin, and aborts when this process exits.
  */
 public final class StartupCaches implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(StartupCaches.class);
@@ -31,7 +31,6 @@ public final class StartupCaches implements AutoCloseable {
     this.process = process;
   }
 
-  /** Starts the creation if a cache is missing. */
   public static Optional<StartupCaches> missing() {
     return Optional.ofNullable(System.getProperty(LAUNCHER)).flatMap(StartupCaches::begin);
   }
@@ -40,7 +39,7 @@ public final class StartupCaches implements AutoCloseable {
   static Optional<StartupCaches> begin(String launcher) {
     ProcessBuilder making = new ProcessBuilder(List.of(launcher, "make-caches", "beside"));
     making.redirectErrorStream(true);
-    // Use the running build and JVM, even if others have been installed since.
+    // Use the running build and JVM, even if newer ones have been installed since.
     making
         .environment()
         .putAll(Map.of("SKEP_NO_BUILD", "1", "JAVA_HOME", System.getProperty("java.home")));

@@ -12,12 +12,12 @@ import java.util.function.Supplier;
 final class UnlockKeyPrompt {
   private UnlockKeyPrompt() {}
 
-  /** Reads a line from the standard input, on a terminal without showing it. */
+  /** Returns a prompt that reads a line from standard input, without echo on a terminal. */
   static Supplier<String> on(PrintWriter err) {
     return on(err, "unlock key");
   }
 
-  /** Asks for another key in the same way. */
+  /** Returns the same prompt for the key called {@code name}. */
   static Supplier<String> on(PrintWriter err, String name) {
     return () -> {
       err.print("Enter " + name + ": ");

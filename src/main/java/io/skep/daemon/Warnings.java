@@ -9,12 +9,12 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 
-/** What {@code skep health} tells an operator although the node works. */
+/** The warnings of {@code skep health}: problems that do not stop the node from working. */
 record Warnings(Settings settings, SwarmHost host) {
   List<String> all() {
     List<String> all = new ArrayList<>(settings.warnings());
     host.manager().ifPresent(swarm -> all.addAll(FormatRules.suspended(swarm.view().current())));
-    // A manager lists the conditions of all nodes, once the swarm records them.
+    // If the swarm records node conditions, a manager already lists these for all nodes.
     if (host.manager()
         .filter(it -> it.view().current().allows(Feature.NODE_CONDITIONS))
         .isEmpty()) {

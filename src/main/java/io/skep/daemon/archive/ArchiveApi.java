@@ -37,12 +37,12 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.UnaryOperator;
 
-/** The routes that read a swarm from its log alone. All others are refused. */
+/** The read-only API over an archived event log. Requests that need more than the log fail. */
 final class ArchiveApi {
   private static final String READ_ONLY =
       "an archive can only be read, and has no engine, containers or logs of tasks";
 
-  /** An archive has no keys. */
+  /** Stands in for the encryption keys, which an archive does not contain. */
   private static final class NoKeys implements SecretBox {
     @Override
     public Sealed seal(String text) {
@@ -65,7 +65,7 @@ final class ArchiveApi {
     }
   }
 
-  /** Answers all requests that have no route. */
+  /** Rejects all requests that have no route, which a daemon would proxy to the engine. */
   record NoEngine() implements PassThrough {
     @Override
     public Duplex open() throws IOException {
@@ -95,11 +95,7 @@ final class ArchiveApi {
 
   private ArchiveApi() {}
 
-  /**
-   * Returns the routes.
-   *
-   * @param engine is not used for any answer
-   */
+  /** Returns the routes. The route builders require {@code engine}, but no response uses it. */
   static Router of(EventLog log, LiveView view, EngineProxy engine, Executor readers) {
     FixedSwarm swarm =
         FixedSwarm.of(
@@ -125,7 +121,7 @@ final class ArchiveApi {
         .build();
   }
 
-  /** What the docker command asks before it lists nodes. */
+  /** The part of {@code /info} that the Docker CLI checks before it lists nodes. */
   private static ObjectNode info() {
     ObjectNode info = Json.object();
     info.putObject("Swarm").put("LocalNodeState", "active").put("ControlAvailable", true);

@@ -30,7 +30,10 @@ import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.jspecify.annotations.Nullable;
 
-/** Serves one piece at a time, from a temporary directory that it deletes afterwards. */
+/**
+ * Serves the read-only API for one piece (one file) of the event archive at a time. Works in a
+ * temporary directory, which it deletes afterwards.
+ */
 public final class ServedArchive implements ArchiveServer {
   private static final int PAGE = 1_000;
 
@@ -74,7 +77,7 @@ public final class ServedArchive implements ArchiveServer {
     }
   }
 
-  /** Applies the events from the piece's first state on. */
+  /** Builds the view from the piece's initial state, if it has one, and its events. */
   private static LiveView view(EventLog log) {
     LiveView view = new LiveView();
     EventHistory history = new EventHistory(log);
@@ -98,7 +101,8 @@ public final class ServedArchive implements ArchiveServer {
     try {
       Directories.delete(folder);
     } catch (IOException _) {
-      // It stays in a folder that only this user can enter, with a key that is forgotten.
+      // Leftovers are harmless: only this user can enter the directory, and the key that encrypts
+      // them is not stored.
     }
   }
 

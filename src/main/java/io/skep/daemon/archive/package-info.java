@@ -1,4 +1,4 @@
-/** Serves the API from a piece of the archive, without a swarm. */
+/** Serves a read-only API from an archive file of old events, without a running swarm. */
 @NullMarked
 package io.skep.daemon.archive;
 

@@ -11,7 +11,7 @@ import io.skep.transport.ControlRoutes;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
 
-/** The routes of the control port for nodes and managers that have new addresses. */
+/** The control port routes used when a node or a manager has changed its address. */
 final class AddressControl {
   private AddressControl() {}
 

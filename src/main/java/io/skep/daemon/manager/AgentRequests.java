@@ -14,7 +14,6 @@ import org.apache.pekko.actor.typed.ActorRef;
 
 /** What a manager requests from agents over their sessions: logs, and checks of the network. */
 record AgentRequests(LogBroker logs, NetworkCheck networkCheck) {
-  /** How long a node may take to start sending a log. */
   private static final Duration LOGS_BEGIN = Duration.ofSeconds(5);
 
   static AgentRequests open(

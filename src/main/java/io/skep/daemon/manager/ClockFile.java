@@ -12,8 +12,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps the base of a {@link SwarmClock} for the next daemon, which can then tell a clock that was
- * set from time that has passed. The base is valid until the host boots, as the monotonic time is.
+ * Persists the base of a {@link SwarmClock}, its offset from the host's monotonic time, so that
+ * after a daemon restart a clock change can be told from elapsed time. Like the monotonic time, the
+ * base is valid only until the host reboots.
  */
 final class ClockFile {
   private static final Logger LOG = LoggerFactory.getLogger(ClockFile.class);
@@ -21,7 +22,6 @@ final class ClockFile {
 
   private ClockFile() {}
 
-  /** Returns the clock of the manager with this directory. */
   static SwarmClock open(Path swarm, InstantSource wall) {
     Path file = swarm.resolve("clock");
     return new SwarmClock(wall, System::nanoTime, read(file), base -> write(file, base));

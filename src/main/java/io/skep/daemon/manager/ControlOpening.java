@@ -11,15 +11,11 @@ import java.net.InetSocketAddress;
 import java.util.concurrent.CompletionException;
 import org.apache.pekko.actor.typed.ActorSystem;
 
-/** Opens the control port of a manager. */
+/** Opens the control port, on which a manager serves the other nodes. */
 final class ControlOpening {
   private ControlOpening() {}
 
-  /**
-   * Opens the port.
-   *
-   * @throws StartupException if it is in use
-   */
+  /** Opens the port, or throws {@link StartupException} if it is in use. */
   static ControlServer open(
       ActorSystem<?> actors,
       NodeContext context,

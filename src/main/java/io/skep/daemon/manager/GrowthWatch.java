@@ -16,7 +16,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Measures the growth of this manager's log when somebody asks for it. Thread-safe. */
+/** Measures on demand how fast this manager's event log grows. Thread-safe. */
 final class GrowthWatch {
   private static final Logger LOG = LoggerFactory.getLogger(GrowthWatch.class);
   private static final long FRESH_NANOS = TimeUnit.SECONDS.toNanos(10);
@@ -37,7 +37,7 @@ final class GrowthWatch {
     this.last = new DiskOutlook(LogGrowth.NONE, OptionalLong.empty(), 0, retention);
   }
 
-  /** Measures now; reads from disk. Returns the last result while the log cannot be read. */
+  /** Measures from disk, blocking. Returns the previous result if the log cannot be read. */
   DiskOutlook measure() {
     try {
       last =
@@ -53,7 +53,7 @@ final class GrowthWatch {
     return last;
   }
 
-  /** Returns the last result at once, and renews it for the next call. */
+  /** Returns the cached result immediately, and refreshes it in the background if it is stale. */
   DiskOutlook latest() {
     if (System.nanoTime() - due >= 0 && measuring.compareAndSet(false, true)) {
       Thread.ofVirtual()

@@ -24,13 +24,13 @@ import java.security.cert.X509Certificate;
 import java.util.Optional;
 import org.apache.pekko.actor.typed.ActorSystem;
 
-/** Opens the journal that the settings select, on a manager. */
+/** Opens a manager's event journal, in Raft or in Cassandra as configured. */
 public final class JournalOpening {
   private JournalOpening() {}
 
   /**
-   * Why a new manager may not join the Raft group yet; empty if it may. With an external database
-   * it must first have read the swarm's events from there.
+   * Returns why a new manager may not join the Raft group yet, or empty if it may. With Cassandra,
+   * it must first have read the swarm's events from the database.
    */
   public static Optional<String> unfit(ManagerSystem system, Config all) {
     return JournalPlace.isInCassandra(all) ? system.unread() : Optional.empty();
@@ -76,7 +76,7 @@ public final class JournalOpening {
             .sealedWith(nodeKeys.journal());
     try {
       SwarmJournal raft = RaftJournalExtension.get(actors).start(config);
-      // With Cassandra too, the managers elect their leader with Raft.
+      // Raft runs with Cassandra too, because it elects the leader.
       return JournalPlace.isInCassandra(actors.settings().config())
           ? CassandraJournalExtension.get(actors).journal()
           : raft;

@@ -9,8 +9,8 @@ import java.util.function.Consumer;
 import org.apache.pekko.actor.typed.ActorRef;
 
 /**
- * Holds back the leader's messages to the agents until this node can serve them: a manager may be
- * elected while it still starts, and a new swarm must first store its own node.
+ * Queues the leader's messages to the agents until this node can serve them. A manager may be
+ * elected while it is still starting, and a new swarm must first store its own node.
  */
 final class LateAgents implements Agents {
   private CompletionStage<Agents> last;

@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
  * While this node is the leader, it also informs them about nodes with wrong clocks.
  */
 final class LeaderAnnouncer implements Agents, AutoCloseable {
-  /** Changes are announced as they happen. This only bounds the delay of one that was not told. */
+  /** Changes are announced as they happen; polling catches those without a notification. */
   private static final Duration PERIOD = Duration.ofSeconds(5);
 
   private final ManagerSystem system;
@@ -40,7 +40,10 @@ final class LeaderAnnouncer implements Agents, AutoCloseable {
   private final Cancellable timer;
   private final ViewListener listener =
       ViewListener.of(EnumSet.of(EntityKind.NODE, EntityKind.SWARM), (view, events) -> say());
+
+  /** The last announced fingerprint of the certificate policy; empty unless leading. */
   private String policy = "";
+
   private Frame.@Nullable Managers said;
 
   LeaderAnnouncer(
@@ -81,7 +84,7 @@ final class LeaderAnnouncer implements Agents, AutoCloseable {
     say();
   }
 
-  /** Clears the list; the next leader sends its own. */
+  /** Clears the list of wrong clocks, because the next leader sends its own. */
   private synchronized void forgetClocks() {
     clocks.clear();
     links.clocks(List.of());

@@ -33,8 +33,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * What the leader's duties use of this manager. A manager may be elected as soon as its journal is
- * open, so the parts that start later are futures, which it completes.
+ * The components of this manager that the leader's control loops ({@link Duties}) use. A manager
+ * may be elected as soon as its journal is open, so components that start later are futures, which
+ * are completed during start-up.
  */
 final class LeaderParts {
   private static final Logger LOG = LoggerFactory.getLogger(LeaderParts.class);
@@ -64,7 +65,7 @@ final class LeaderParts {
     this.system = system;
   }
 
-  /** What the actors of each term get. */
+  /** Returns the dependencies of the actors that run for one Raft term as the leader. */
   TermActors.Dependencies forTerms(
       SwarmJournal journal,
       SwarmClock clock,
@@ -89,7 +90,7 @@ final class LeaderParts {
         settings.leader(), journal, clock, ids, box, term -> Duties.all(term, manager, outside));
   }
 
-  /** Asks the agents; a question waits until their sessions can be served. */
+  /** Returns a client for queries to agents. A query waits until the session server has started. */
   AgentQuestions agentQuestions() {
     return (node, question, limit) -> questions.thenCompose(it -> it.ask(node, question, limit));
   }

@@ -10,7 +10,7 @@ import io.skep.state.checkpoint.ViewCheckpoints;
 import java.io.IOException;
 import java.nio.file.Path;
 
-/** Opens what a manager keeps beside its journal. */
+/** Opens a manager's stores besides the journal: secret keys, view checkpoints, Merkle tree. */
 final class ManagerFiles {
   private ManagerFiles() {}
 

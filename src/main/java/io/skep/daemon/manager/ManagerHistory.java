@@ -11,7 +11,10 @@ import io.skep.backup.StoredSwarm;
 import io.skep.daemon.peers.NodeContext;
 import io.skep.journal.SwarmJournal;
 
-/** What a manager derives from its log besides the view, and the backups of it. */
+/**
+ * The components of a manager that serve past data: the last output of tasks, the event history,
+ * its Merkle tree, backups, and the growth of the log.
+ */
 record ManagerHistory(
     LastOutput output,
     EventHistory events,

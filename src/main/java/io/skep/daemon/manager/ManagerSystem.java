@@ -41,7 +41,10 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The view and the leader's actors of a manager. */
+/**
+ * The core of a manager. Keeps the view (the swarm's state in memory) up to date from the journal,
+ * and runs the leader's actors while this manager is the Raft leader.
+ */
 public final class ManagerSystem implements LocalManager, LeaderRoute.Journal, AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(ManagerSystem.class);
   private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(5);
@@ -67,11 +70,11 @@ public final class ManagerSystem implements LocalManager, LeaderRoute.Journal, A
   private volatile @Nullable RunningDuties duties;
 
   /**
-   * Starts to read the log, and to lead when this manager is elected.
+   * Starts to read the log, and to lead whenever this manager is elected.
    *
    * @param swarm the name of the swarm in log messages
-   * @param archive has the view that this manager starts with
-   * @param follower gets all events after that view in order, before the live view does
+   * @param archive provides the initial view
+   * @param follower receives all events after the initial view, in order, before the live view does
    * @param factory creates the dependencies of the leader's actors
    */
   public ManagerSystem(
@@ -100,7 +103,7 @@ public final class ManagerSystem implements LocalManager, LeaderRoute.Journal, A
     this.leadership = journal.leadership().subscribe(new Announcer());
   }
 
-  /** How the duties fare; empty unless this manager is the leader. */
+  /** The status of the leader's control loops; empty unless this manager is the leader. */
   public List<DutyStatus> duties() {
     RunningDuties now = duties;
     return now == null ? List.of() : now.status();
@@ -112,14 +115,14 @@ public final class ManagerSystem implements LocalManager, LeaderRoute.Journal, A
   }
 
   /**
-   * Whether the view is recent enough to tell nodes, this one included, who the managers are. They
-   * would forget and shut out those that it lacks.
+   * Whether the view is recent enough to tell nodes, including this one, who the managers are.
+   * Nodes would forget and reject any manager that is missing from a stale list.
    */
   boolean knowsTheManagers() {
     return leads() || unreadEvents() <= MOST_UNREAD;
   }
 
-  /** How many events of this manager's log its view lacks. */
+  /** The number of events in this manager's log that the view has not applied yet. */
   private long unreadEvents() {
     return length() - Math.max(view.current().index(), journal.log().archived());
   }
@@ -129,10 +132,7 @@ public final class ManagerSystem implements LocalManager, LeaderRoute.Journal, A
     return elections;
   }
 
-  /**
-   * Completes when all writes of this manager have a result and the view includes all committed
-   * events.
-   */
+  /** Completes when this manager's writes have finished and the view has all committed events. */
   private CompletionStage<?> written() {
     return journal
         .settled()
@@ -185,7 +185,7 @@ public final class ManagerSystem implements LocalManager, LeaderRoute.Journal, A
     return commands.hasLeader();
   }
 
-  /** Whether this manager is the leader, or knows the leader and has read its own log. */
+  /** Whether this manager is the leader, or knows the leader and has applied its whole log. */
   public boolean isSettled() {
     boolean follows = managers.leader().filter(id -> !id.equals(managers.self())).isPresent();
     return leads()
@@ -197,10 +197,7 @@ public final class ManagerSystem implements LocalManager, LeaderRoute.Journal, A
     return commands.led();
   }
 
-  /**
-   * Waits until this manager is the leader. Throws a {@link StartupException} with the reason if it
-   * does not become the leader in time.
-   */
+  /** Blocks until this manager leads; throws {@link StartupException} on timeout or fatal error. */
   public void awaitLed(Duration limit) {
     CompletableFuture<Void> led = led().toCompletableFuture();
     long deadline = System.nanoTime() + limit.toNanos();
@@ -215,10 +212,7 @@ public final class ManagerSystem implements LocalManager, LeaderRoute.Journal, A
     }
   }
 
-  /**
-   * Waits for a stage. Throws a {@link StartupException} if it fails or takes longer than the
-   * limit.
-   */
+  /** Waits for a stage; throws {@link StartupException} if it fails or times out. */
   public static void await(CompletionStage<?> stage, Duration limit) {
     try {
       stage.toCompletableFuture().orTimeout(limit.toMillis(), TimeUnit.MILLISECONDS).join();
@@ -246,7 +240,7 @@ public final class ManagerSystem implements LocalManager, LeaderRoute.Journal, A
     return journal.databaseTrouble().or(this::stoppedByDisk);
   }
 
-  /** A Raft member that a full disk has stopped knows no leader, and no other managers. */
+  /** Returns the error if a full disk has stopped the Raft member, which then knows no members. */
   private Optional<String> stoppedByDisk() {
     return journal
         .unavailable()
@@ -296,8 +290,8 @@ public final class ManagerSystem implements LocalManager, LeaderRoute.Journal, A
   }
 
   /**
-   * Transfers leadership to another manager, if one responds. Returns when that is done or has
-   * failed; it is tried only once. Called first when this manager stops, so that clients need not
+   * Transfers leadership to another manager, if one responds, and blocks until that succeeds or
+   * fails. Only the first call has an effect. Called early in shutdown, so that clients need not
    * wait for an election.
    */
   public void handOver() {

@@ -16,7 +16,7 @@ import java.util.function.Predicate;
 
 /** Closes this manager's connections to nodes that were removed or demoted. */
 final class NodeDisconnector {
-  /** The delay in seconds, during which the node can still be informed over its open session. */
+  /** Leaves time to notify the node over its open session. */
   private static final long LAST_WORDS = 1;
 
   private final Credentials credentials;
@@ -24,29 +24,23 @@ final class NodeDisconnector {
   private final Predicate<NodeId> isManager;
   private final CompletableFuture<ControlServer> server = new CompletableFuture<>();
 
-  /**
-   * Creates a disconnector.
-   *
-   * @param isManager whether a node is a manager in this manager's view
-   */
   NodeDisconnector(Credentials credentials, NodeGossip gossip, Predicate<NodeId> isManager) {
     this.credentials = credentials;
     this.gossip = gossip;
     this.isManager = isManager;
   }
 
-  /** Called when the control port is open. */
   void at(ControlServer open) {
     server.complete(open);
   }
 
-  /** Shuts out the nodes that had been removed before this manager started. */
+  /** Rejects the certificates of nodes that are already removed, and drops them from the gossip. */
   void begin(RemovedNodes removed) {
     credentials.shutOut(removed.all());
     removed.all().forEach(gossip::forget);
   }
 
-  /** Handles new events. Must get all events after those passed to {@link #begin}. */
+  /** Handles new events. Must receive every event after the view passed to {@link #begin}. */
   void follow(List<LoggedEvent> events) {
     for (LoggedEvent event : events) {
       switch (event.recorded().event()) {
@@ -63,7 +57,7 @@ final class NodeDisconnector {
     }
   }
 
-  /** Any node may have been removed or demoted in the events that this manager has missed. */
+  /** Handles a jump to an archived state; the skipped events may have affected any node. */
   private void jumpTo(SwarmView view) {
     begin(view.removedNodes());
     view.removedNodes().all().forEach(this::disconnect);

@@ -186,7 +186,7 @@ public final class SwarmManager implements AutoCloseable {
     leader.announcer.complete(leaderAnnouncer);
   }
 
-  /** Handles new events before the view does: keys are destroyed and connections closed first. */
+  /** Handles new events before the view does, to destroy keys and close connections first. */
   private void follow(List<LoggedEvent> events, long length) {
     clock.observe(events, length);
     box.follow(events);
@@ -207,7 +207,7 @@ public final class SwarmManager implements AutoCloseable {
         history.growth()::measure);
   }
 
-  /** How fast the log grew when that was last measured; does not block. */
+  /** The last measured growth of the log; does not block. */
   public DiskOutlook outlook() {
     return history.growth().latest();
   }
@@ -217,10 +217,7 @@ public final class SwarmManager implements AutoCloseable {
     return replayCheck.status();
   }
 
-  /**
-   * Stores how far subscribers are, and passes the leadership on. Called first when the daemon
-   * stops.
-   */
+  /** Saves the webhooks' delivery positions and transfers leadership. Called early in shutdown. */
   public void handOver() {
     Webhooks.store(webhooks, CATCH_UP);
     system.handOver();
@@ -231,7 +228,6 @@ public final class SwarmManager implements AutoCloseable {
     return leader.clocks;
   }
 
-  /** The routes of the control port. */
   public ControlRoutes routes() {
     return routes;
   }
@@ -240,15 +236,13 @@ public final class SwarmManager implements AutoCloseable {
     return nodeAuthorizer;
   }
 
-  /** Whether this node is a manager in this manager's view. */
+  /** Whether the given node is a manager in this manager's view. */
   public boolean hasManager(NodeId id) {
     var node = system.view().current().node(id);
     return node.isPresent() && node.get().value().managerStatus() != null;
   }
 
-  /**
-   * Waits until this manager is the leader or has caught up with it, but not longer than the limit.
-   */
+  /** Waits until this manager is the leader or has caught up with it, or until the timeout. */
   public void awaitLeader(Duration limit) {
     long deadline = System.nanoTime() + limit.toNanos();
     boolean known = route.isUpToDate(limit);
@@ -266,7 +260,7 @@ public final class SwarmManager implements AutoCloseable {
     return tunnels;
   }
 
-  /** Asks the agents, while this manager leads. */
+  /** Queries the agents; works only while this manager is the leader. */
   public AgentQuestions questions() {
     return leader.agentQuestions();
   }
@@ -292,10 +286,7 @@ public final class SwarmManager implements AutoCloseable {
     return history.tree();
   }
 
-  /**
-   * Closes the control port, the leader's actors and the view. The journal is closed with the actor
-   * system.
-   */
+  /** Closes everything except the journal, which is closed with the actor system. */
   @Override
   public void close() {
     leaderAnnouncer.close();

@@ -15,7 +15,7 @@ import java.util.Optional;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** Applies the events of the log to this manager's view, and knows why if that has stopped. */
+/** Applies the log's events to this manager's view, and records the error if that fails. */
 final class ViewFeed implements EventListener {
   private final HistoryReader reader;
   private final Consumer<List<LoggedEvent>> follower;
@@ -33,7 +33,7 @@ final class ViewFeed implements EventListener {
   @Override
   public void onEvents(List<StoredEvent> events) {
     try {
-      // A view that is behind the archive waits for the state at its end.
+      // Skip archived events: a view that is behind the archive jumps to the state at its end.
       List<LoggedEvent> logged =
           reader.read(events.stream().filter(event -> event.place() == EventPlace.LIVE).toList());
       follower.accept(logged);
@@ -52,7 +52,7 @@ final class ViewFeed implements EventListener {
     }
   }
 
-  /** Why the view has stopped until the daemon restarts; empty if it has not. */
+  /** The error that has stopped the view until the daemon restarts; empty if there is none. */
   Optional<String> failure() {
     return Optional.ofNullable(failure);
   }

@@ -7,18 +7,16 @@ import java.time.Duration;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
- * Shrinks the process whenever it has come to rest after some work. An idle JVM allocates so little
- * that it would keep its largest size for hours, while containers need the memory.
+ * Releases memory whenever the process becomes idle after some work. An idle JVM allocates so
+ * little that it would stay at its peak size for hours, while containers need the memory.
  */
 public final class MemoryRelease implements AutoCloseable {
   private static final Duration LOOK = Duration.ofSeconds(4);
 
-  /**
-   * A larger heap is left to the collector, as a full collection would stop the process too long.
-   */
+  /** A larger heap is left to the collector, because a full GC would pause for too long. */
   private static final long LARGEST_HEAP = 192L << 20;
 
-  /** The runnable threads for each core above which the host counts as overloaded. */
+  /** The number of runnable threads per core above which the host counts as overloaded. */
   private static final int MAX_LOAD = 4;
 
   private final QuietMoments moments = new QuietMoments();
@@ -29,14 +27,13 @@ public final class MemoryRelease implements AutoCloseable {
 
   private MemoryRelease() {}
 
-  /** Starts to watch this process. */
   public static MemoryRelease begin() {
     MemoryRelease release = new MemoryRelease();
     release.thread.start();
     return release;
   }
 
-  /** Releases memory at the next rest, however little work has come before it. */
+  /** Requests a release when the process is next idle, even if it has done little work. */
   public void soon() {
     expected.set(true);
   }
@@ -67,8 +64,8 @@ public final class MemoryRelease implements AutoCloseable {
   }
 
   /**
-   * On an overloaded host, a busy process gets so little CPU time that it seems to rest, and a full
-   * collection would stop it for seconds.
+   * Whether the host is overloaded. A busy process then gets so little CPU time that it seems idle,
+   * and a full GC would pause it for seconds.
    */
   private static boolean isHostOverloaded() {
     try {

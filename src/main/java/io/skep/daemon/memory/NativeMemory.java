@@ -25,30 +25,29 @@ final class NativeMemory {
   private static final int MADV_NOHUGEPAGE = 15;
 
   /**
-   * A read-only mapping of a file that stays mapped as long as the JVM runs. Any other could be
-   * replaced by live data between reading the list and using it.
+   * Matches read-only mappings of files that stay mapped as long as the JVM runs. Any other mapping
+   * could be replaced by live data between reading {@code smaps} and calling {@code madvise}.
    */
   private static final Pattern LASTING =
       Pattern.compile(
           "(\\p{XDigit}+)-(\\p{XDigit}+) r-[-x][ps]"
               + " .*(\\.jsa|/libjvm\\.so|/librocksdbjni[^/]*\\.so|/lib/modules)( \\(deleted\\))?");
 
-  /** A range of addresses. */
   record Range(long start, long bytes) {}
 
   private NativeMemory() {}
 
   /**
-   * Returns the C library's free memory to the kernel, and unmaps the pages of the JVM and its
-   * start-up cache. Most of them were read once, at the start. The kernel keeps them as file cache
-   * that it can drop, and maps those again that are used.
+   * Returns the C library's free memory to the kernel, and drops the mapped pages of the JVM and
+   * its start-up cache, most of which are read only at start-up. The kernel keeps them as
+   * reclaimable page cache, and maps them again on use.
    */
   static void release() {
     try (Stream<String> lines =
         Files.lines(Path.of("/proc/self/smaps"), StandardCharsets.ISO_8859_1)) {
       MethodHandle advise = function("madvise", JAVA_INT, JAVA_LONG, JAVA_LONG, JAVA_INT);
       for (Range range : unchanged(lines.iterator())) {
-        // Else the next use of any byte would map two megabytes again.
+        // Without this, the next access to any byte would map a whole 2 MB page again.
         var _ = (int) advise.invokeExact(range.start(), range.bytes(), MADV_NOHUGEPAGE);
         var _ = (int) advise.invokeExact(range.start(), range.bytes(), MADV_DONTNEED);
       }
@@ -58,7 +57,7 @@ final class NativeMemory {
     }
   }
 
-  /** Returns the lasting mappings in {@code smaps} of which no page differs from its file. */
+  /** Returns the permanent mappings in {@code smaps} that have no modified pages. */
   static List<Range> unchanged(Iterator<String> smaps) {
     List<Range> ranges = new ArrayList<>();
     Range range = null;

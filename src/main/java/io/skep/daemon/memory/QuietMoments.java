@@ -2,16 +2,16 @@ package io.skep.daemon.memory;
 
 import java.time.Duration;
 
-/** Finds the moments at which the process has come to rest after some work. Not thread-safe. */
+/** Detects from CPU usage when the process has become idle after some work. Not thread-safe. */
 final class QuietMoments {
-  /** The shares of a core above which the process is busy, and below which it rests. */
+  /** The fractions of a core above which the process is busy, and below which it is idle. */
   private static final double BUSY = 0.15;
 
   private static final double QUIET = 0.08;
 
   /**
-   * How long the last work must be over. A full collection takes a quarter of a second, which
-   * should not be spent between the steps of a join or of a release.
+   * How long after the last work the process counts as idle. The caller then runs a full GC of
+   * about 250 ms, which should not fall between the steps of a join or a deployment.
    */
   private static final Duration REST = Duration.ofSeconds(20);
 
@@ -21,10 +21,10 @@ final class QuietMoments {
   private boolean worked;
 
   /**
-   * Returns whether this is such a moment.
+   * Takes a sample, and returns true once for each idle period that follows work.
    *
-   * @param now the time since the start of the process
-   * @param cpu the CPU time that it has used since then
+   * @param now the time since the process started
+   * @param cpu the CPU time that the process has used in total
    */
   boolean look(Duration now, Duration cpu) {
     double share = (double) cpu.minus(used).toNanos() / Math.max(1, now.minus(lookedAt).toNanos());
@@ -40,12 +40,12 @@ final class QuietMoments {
     return true;
   }
 
-  /** Leaves out the CPU time up to this total, which was spent on such a moment itself. */
+  /** Ignores the CPU time up to this total, so that releasing memory does not count as work. */
   void discount(Duration cpu) {
     used = cpu;
   }
 
-  /** Notes work, which may have taken too little CPU time to be noticed. */
+  /** Records work, including work that used too little CPU time to be detected. */
   void expect() {
     worked = true;
     next = lookedAt.plus(REST);

@@ -1,4 +1,4 @@
-/** Gives the memory that the daemon needed only while it was busy back to the host. */
+/** Returns memory to the host once the daemon is idle. */
 @NullMarked
 package io.skep.daemon.memory;
 

@@ -12,7 +12,7 @@ import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** A byte stream between a node and a manager, at the speed of the host's OpenSSL. */
+/** An encrypted byte stream between a node and a manager. Uses the host's OpenSSL for speed. */
 final class EncryptedDuplex implements Duplex {
   private static final Logger LOG = LoggerFactory.getLogger(EncryptedDuplex.class);
   private static final Duration QUIET = Duration.ofSeconds(20);
@@ -24,10 +24,10 @@ final class EncryptedDuplex implements Duplex {
   private final CountDownLatch closed = new CountDownLatch(1);
 
   /**
-   * Waits for the other end to begin.
+   * Blocks until the other end has started its stream.
    *
-   * @param isOwner whether this end cuts the connection. The other one first waits until its output
-   *     has been read
+   * @param isOwner whether this end closes the socket immediately in {@link #close}; the other end
+   *     first waits until its output has been read
    */
   EncryptedDuplex(KeyedSocket keyed, boolean isOwner) throws IOException {
     this.socket = keyed.socket();
@@ -36,7 +36,7 @@ final class EncryptedDuplex implements Duplex {
     this.streams = new EncryptedStreams(socket, keyed.key(), isOwner);
   }
 
-  /** Keeps the connection alive until {@link #close} is called, and then ends it. */
+  /** Sends keep-alives until {@link #close} is called, and then closes the socket. Blocks. */
   void hold() {
     try (socket) {
       while (!closed.await(QUIET.toSeconds(), TimeUnit.SECONDS)) {
@@ -69,7 +69,7 @@ final class EncryptedDuplex implements Duplex {
     bytes.get(all);
     streams.out().write(all);
     streams.out().flush();
-    Thread.yield(); // A virtual thread that never has to wait would hold up the sessions.
+    Thread.yield(); // A virtual thread that never blocks would starve the agents' sessions.
   }
 
   @Override

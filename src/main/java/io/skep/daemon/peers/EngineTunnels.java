@@ -33,9 +33,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Connects this manager to the engines of other nodes. Workers have no port for that, and may be
- * behind NAT: the leader asks the node in its session, and the node calls this manager. So the
- * leader carries none of the data, and a tunnel outlives it.
+ * Opens tunnels from this manager to the Docker Engines of other nodes. Workers have no port for
+ * that and may be behind NAT, so the leader notifies the node over its session, and the node
+ * connects to this manager. The leader carries none of the data, so a tunnel survives a change of
+ * leader.
  */
 public final class EngineTunnels {
   private static final Logger LOG = LoggerFactory.getLogger(EngineTunnels.class);
@@ -46,9 +47,10 @@ public final class EngineTunnels {
 
   private static final Duration PATIENCE = Duration.ofSeconds(10);
 
-  /** The route at which the leader is asked. */
+  /** The route at which the leader accepts tunnel requests from other managers. */
   public static final String ASK = InternalRequest.PREFIX + "tunnel";
 
+  /** A request that {@code node} connect to the address {@code manager} for tunnel {@code id}. */
   private record Wanted(NodeId node, String id, String manager) {}
 
   private final Map<Wanted, CompletableFuture<Duplex>> waiting = new ConcurrentHashMap<>();
@@ -69,10 +71,7 @@ public final class EngineTunnels {
         .with("GET", WEB_SOCKET + "{id}", Access.MEMBER, this::acceptWebSocket);
   }
 
-  /**
-   * Opens a connection to the engine of a node; throws {@link ApiException} 503 if the node does
-   * not call.
-   */
+  /** Connects to a node's engine; throws a 503 error if the node does not call back. */
   public Duplex open(Gate gate, NodeId node) {
     Wanted wanted = new Wanted(node, gate.manager().ids().next(), context.state().advertised());
     CompletableFuture<Duplex> called = new CompletableFuture<>();
@@ -92,7 +91,7 @@ public final class EngineTunnels {
     }
   }
 
-  /** Tells the node; for the leader. */
+  /** On the leader: passes a tunnel request on to its node. */
   public CompletionStage<ApiResponse> ask(ApiRequest request) {
     Wanted wanted = InternalRequest.read(request, Wanted.class);
     Frame.Tunnel frame = new Frame.Tunnel(wanted.id(), wanted.manager());
@@ -112,7 +111,7 @@ public final class EngineTunnels {
                     : ApiResponse.error(503, "node " + wanted.node() + " is not available"));
   }
 
-  /** Calls the manager, and serves the engine to it; for the node. Does not block. */
+  /** On the node: connects to the manager and serves the engine to it. Does not block. */
   public static void call(NodeContext node, Frame.Tunnel wanted) {
     Thread.ofVirtual()
         .name("tunnel")

@@ -125,7 +125,7 @@ public final class ManagerConnections {
         : leader;
   }
 
-  /** Sets what signs this manager's certificate when the leader cannot. */
+  /** Sets the issuer that signs this manager's certificate when the leader cannot. */
   public void issueBy(SelfRenewalClient.Issuer own) {
     issuer.complete(own);
   }
@@ -170,13 +170,12 @@ public final class ManagerConnections {
     return hints;
   }
 
-  /** Also calls these addresses, which the operator has given, when the known ones fail. */
+  /** Adds operator-supplied addresses, which are tried when the known managers fail. */
   public void tryManagers(List<String> given) {
     hints.give(given);
     link.tell(new AgentLink.Discovered(hints.all()));
   }
 
-  /** Sends a message to the agent's session actor. */
   public void tell(AgentLink.Message message) {
     link.tell(message);
   }
@@ -186,7 +185,7 @@ public final class ManagerConnections {
     return heard;
   }
 
-  /** The format of the release whose defaults the swarm has, as last received. */
+  /** The format number of the release whose defaults the swarm uses, as last received. */
   public int defaults() {
     return defaults.get();
   }
@@ -211,7 +210,7 @@ public final class ManagerConnections {
     return "no manager is reached at " + String.join(", ", managers) + " (" + why + ")";
   }
 
-  /** A manager is never told to leave here, as it may have the only copy of the swarm. */
+  /** Returns advice. Never tells a manager to leave, as it may hold the swarm's only copy. */
   private String remedy(String why) {
     if (!context.credentials().isValidAt(context.clock().instant())) {
       return INVALID;
@@ -219,35 +218,31 @@ public final class ManagerConnections {
     return context.state().isManager() && context.state().member() ? WAY : advice(why);
   }
 
-  /** A manager that refuses this node looks like one whose host is off, so both are named. */
+  /** Also mentions removal if the error could mean that a manager rejects this node. */
   static String advice(String why) {
     return why.contains("certificate") || why.contains(ManagerCalls.HUNG_UP) ? WAY + SHUT_OUT : WAY;
   }
 
-  /** Removes the names of exception classes from a message. */
   static String plain(String why) {
     return why.replaceFirst("(?s).*(Exception|Error): ", "").replaceFirst("\\.$", "");
   }
 
-  /** Renews the certificate at once. */
   void renew() {
     renewal.tell(new CertificateRenewer.RenewNow());
   }
 
   /**
-   * Passes on the mark of the certificate policy from this manager's own view. Other nodes get it
-   * through their sessions, but the leader's own agent has no such session.
+   * Passes the fingerprint of the certificate policy in this manager's view to the renewer. Other
+   * nodes receive it over their sessions, but the leader's own agent has no such session.
    *
-   * @param mark null when this manager leads no longer
+   * @param mark null when this manager is no longer the leader
    */
   public void policy(@Nullable String mark) {
     renewal.tell(new CertificateRenewer.Announced(mark));
   }
 
   private final class Listener implements LinkListener {
-    /**
-     * Whether a manager has accepted the session; it then sends the managers' addresses at once.
-     */
+    /** Whether a manager has accepted the session, as shown by its sending the manager list. */
     private boolean greeted;
 
     @Override
@@ -257,7 +252,7 @@ public final class ManagerConnections {
       if (said.defaults() != 0) {
         defaults.set(said.defaults());
       } else if (!context.state().isManager() && said.leader() != null && said.ids().isEmpty()) {
-        defaults.setToThirdRelease(); // Later leaders send the managers' ids.
+        defaults.setToThirdRelease(); // Only newer leaders send manager IDs.
       }
       failure = "";
       if (said.gossip() != null) {

@@ -18,7 +18,10 @@ import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Uses the places of {@code skep.discovery} to join, and to find managers again. */
+/**
+ * Looks up manager addresses in the discovery services configured in {@code skep.discovery}, to
+ * join a swarm or to find its managers again.
+ */
 public final class ManagerDiscovery {
   private static final Logger LOG = LoggerFactory.getLogger(ManagerDiscovery.class);
   private static final Executor LATER =
@@ -32,10 +35,7 @@ public final class ManagerDiscovery {
     this.places = places;
   }
 
-  /**
-   * Replaces the names of places by the addresses there; throws {@link ApiException} if there are
-   * none.
-   */
+  /** Resolves a join's discovery URLs; throws {@link ApiException} if none has an address. */
   public SwarmJoin resolve(SwarmJoin join) {
     List<String> managers = new ArrayList<>();
     try {
@@ -67,7 +67,7 @@ public final class ManagerDiscovery {
         .toList();
   }
 
-  /** Looks in the background, unless it has done so within five seconds. */
+  /** Searches in the background, unless a search ran within the last five seconds. */
   void search(Consumer<List<String>> found) {
     if (places.isEmpty() || searching.getAndSet(true)) {
       return;

@@ -16,12 +16,12 @@ import java.util.concurrent.CompletionStage;
 import org.apache.pekko.actor.typed.ActorRef;
 
 /**
- * What both workers and managers need in a swarm.
+ * The dependencies that both workers and managers need while they are in a swarm.
  *
  * @param folder the swarm's data directory
  * @param founded completes when the swarm has stored this node, so that its agent can connect
  * @param client sends requests to managers
- * @param relay joins the ends of transfers while this node is a manager
+ * @param relay on a manager, relays image and volume transfers between nodes
  * @param api executes requests that other managers forward
  */
 public record NodeContext(

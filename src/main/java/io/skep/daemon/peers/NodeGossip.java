@@ -29,8 +29,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Runs this node's gossip. It starts in the background, until that succeeds: without gossip, failed
- * nodes are only detected later.
+ * Runs this node's gossip, which detects failed nodes. A large swarm is split into cells, groups of
+ * nodes with a gossip of their own; cell 0 is the leader's. The gossip starts in the background,
+ * with retries, because without it failures are merely detected later.
  */
 public final class NodeGossip implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(NodeGossip.class);
@@ -40,10 +41,13 @@ public final class NodeGossip implements AutoCloseable {
   private static final int MOST_MISSING = 4 * GossipCells.SIZE;
 
   private @Nullable Gossip gossip;
+
+  /** The latest change of seed, kept so that it can be applied once the gossip has started. */
   private @Nullable Consumer<Gossip> request;
+
   private final GossipCells cells = new GossipCells();
 
-  /** The cell that the leader has named last; negative before the first. */
+  /** The cell that this node was last assigned to; negative before the first assignment. */
   private int cell = -1;
 
   private @Nullable Consumer<Frame.Neighbours> reports;
@@ -53,8 +57,8 @@ public final class NodeGossip implements AutoCloseable {
   private final CompletableFuture<Void> listening = new CompletableFuture<>();
 
   /**
-   * Starts the gossip on a separate thread. Outside of the Raft group it waits, so that it does not
-   * compete for the CPU with the node's join and its first tasks.
+   * Starts the gossip on a separate thread. A node outside of the Raft group waits until it is
+   * ready, so that the gossip does not compete for CPU with the join and the first tasks.
    *
    * @param allowed which nodes may take part
    * @param isReady whether the managers have registered this node in its role
@@ -75,7 +79,7 @@ public final class NodeGossip implements AutoCloseable {
                 settings));
   }
 
-  /** Checks at this interval whether the gossip is due, and then starts it. */
+  /** Polls {@code isDue} at the given interval, and starts the gossip once it returns true. */
   private void startWhen(
       Duration interval, Duration pause, BooleanSupplier isDue, Callable<Gossip> starter) {
     after(
@@ -89,7 +93,7 @@ public final class NodeGossip implements AutoCloseable {
         });
   }
 
-  /** Starts the gossip after a delay, and again after a pause for as long as that fails. */
+  /** Starts the gossip after a delay, and retries until that succeeds. */
   void startAfter(Duration delay, Duration pause, Callable<Gossip> starter) {
     after(delay, () -> openAlone(pause, starter));
   }
@@ -148,7 +152,7 @@ public final class NodeGossip implements AutoCloseable {
     return true;
   }
 
-  /** This node is the leader, so the other nodes join its gossip cluster. */
+  /** Makes this node, as the leader, the seed through which the other nodes join the gossip. */
   public void lead() {
     request(0, Gossip::becomeSeed);
   }
@@ -159,14 +163,14 @@ public final class NodeGossip implements AutoCloseable {
     request(0, running -> running.joinSeed(address));
   }
 
-  /** Joins the gossip of another cell than the leader's, and reports what it sees there. */
+  /** Joins a cell other than the leader's, and reports each change of its missing nodes. */
   synchronized void join(Frame.Cell told, Consumer<Frame.Neighbours> to) {
     String seed = told.seed();
     request(
         told.number(),
         seed == null ? Gossip::seedLost : running -> running.joinSeed(GossipAddress.parse(seed)));
     reports = to;
-    reported = null; // The leader may be new.
+    reported = null; // Report again, because the leader may be new.
     report();
   }
 
@@ -192,12 +196,12 @@ public final class NodeGossip implements AutoCloseable {
     request(next);
   }
 
-  /** What the nodes of other cells have reported, while this node leads. */
+  /** The reports from the other cells; filled while this node is the leader. */
   public GossipCells cells() {
     return cells;
   }
 
-  /** The leader's gossip address is unknown. */
+  /** Called when the leader's gossip address is no longer known. */
   public void lose() {
     request(Gossip::seedLost);
   }
@@ -223,12 +227,12 @@ public final class NodeGossip implements AutoCloseable {
     return cells.missing(view, gossip == null ? Set.of() : gossip.missing());
   }
 
-  /** The nodes that have no gossip with their cell, as far as this node knows. */
+  /** The nodes that have no gossip contact with their cell, as far as this node knows. */
   public Set<NodeId> apart(SwarmView view) {
     return cells.apart(view, reachable());
   }
 
-  /** Removes a node from the gossip that has left the swarm for good. */
+  /** Removes a node that has permanently left the swarm from the gossip. */
   public synchronized void forget(NodeId node) {
     if (gossip != null) {
       gossip.remove(node);
@@ -241,8 +245,8 @@ public final class NodeGossip implements AutoCloseable {
   }
 
   /**
-   * Stops without leaving the cluster, as in a crash. The node will be back before the others
-   * detect it. Waits for a gossip that is just starting, because the next one needs its port.
+   * Stops without leaving the gossip, as in a crash, for a restart that is over before other nodes
+   * detect it. Waits for a start in progress, because the next gossip needs the same port.
    */
   public void vanish() {
     end(Gossip::kill);
@@ -266,7 +270,6 @@ public final class NodeGossip implements AutoCloseable {
     }
   }
 
-  /** The nodes that answer the gossip. */
   public synchronized Set<NodeId> reachable() {
     return gossip == null
         ? Set.of()

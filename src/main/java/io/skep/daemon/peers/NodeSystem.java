@@ -17,9 +17,7 @@ import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/**
- * The actor system of a node in a swarm. It runs the node's agent and, on managers, the journal.
- */
+/** The actor system of a swarm node. It runs the agent and, on managers, the journal. */
 public final class NodeSystem implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(NodeSystem.class);
 
@@ -32,8 +30,8 @@ public final class NodeSystem implements AutoCloseable {
   }
 
   /**
-   * Returns the settings for a worker. Its actors have little to do, and a heartbeat passes several
-   * of them: with more threads than one, each would wake another.
+   * Returns a worker's config, with a single thread. Its actors have little to do, and with more
+   * threads each heartbeat would wake one thread after another as it passes between actors.
    */
   public static Config ofWorker(Config all) {
     return ConfigFactory.parseMap(
@@ -45,9 +43,8 @@ public final class NodeSystem implements AutoCloseable {
   }
 
   /**
-   * Returns the settings for a manager, whose actors run in the order in which they got work. A
-   * fork-join pool prefers what its own threads have started, so under load a heartbeat from the
-   * network would wait for seconds.
+   * Returns a manager's config, with a FIFO thread pool. A fork-join pool prefers work submitted by
+   * its own threads, so under load a heartbeat from the network would wait for seconds.
    */
   public static Config ofManager(Config all) {
     return ConfigFactory.parseString(
@@ -60,7 +57,6 @@ public final class NodeSystem implements AutoCloseable {
         .withFallback(all);
   }
 
-  /** Starts an agent, which is restarted if it fails. */
   public ActorRef<AgentMessage> agent(Behavior<AgentMessage> agent) {
     return actors.systemActorOf(
         Behaviors.supervise(agent)
@@ -77,7 +73,7 @@ public final class NodeSystem implements AutoCloseable {
 
   /**
    * Waits after {@link #close} until the journal can be opened again. Connections to a manager that
-   * has just gone silent can keep it open for longer than a stop may take.
+   * has just stopped responding can keep it open beyond the stop timeout.
    */
   public void awaitEnd() {
     actors

@@ -27,8 +27,8 @@ import org.apache.pekko.util.ByteString;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A byte stream over a WebSocket, with backpressure. A WebSocket cannot be closed in one direction,
- * so a text message says that; empty binary ones keep it alive.
+ * A byte stream over a WebSocket, with backpressure. WebSockets have no half-close, so a text
+ * message marks the end of the output. Empty binary messages are keep-alives.
  */
 final class WebSocketDuplex implements Duplex {
   private static final Duration QUIET = Duration.ofSeconds(20);
@@ -47,7 +47,7 @@ final class WebSocketDuplex implements Duplex {
     this.in = in;
     this.out = out;
     this.closing = kill == null ? this::shutdownOutput : kill::shutdown;
-    // Data that nobody reads would keep the stream alive.
+    // Cancel the input a while after the output ends, or unread data would keep the stream alive.
     out.watchCompletion()
         .whenComplete(
             (done, failure) ->
@@ -58,8 +58,8 @@ final class WebSocketDuplex implements Duplex {
   /**
    * Returns the handler of a WebSocket.
    *
-   * @param owner whether this end closes it. The other one only ends its output, which a slow
-   *     reader would lose otherwise
+   * @param owner whether this end closes the WebSocket. The other end only shuts down its output,
+   *     because a slow reader would lose data otherwise
    */
   static Flow<Message, Message, NotUsed> flow(boolean owner, Consumer<Duplex> opened) {
     SharedKillSwitch kill = KillSwitches.shared("tunnel");
@@ -81,7 +81,7 @@ final class WebSocketDuplex implements Duplex {
         });
   }
 
-  /** An empty element stands for the end. */
+  /** Returns a message's data; an empty element marks the end of the stream. */
   private static Source<ByteString, ?> bytes(Message message) {
     return message.isText()
         ? message.asTextMessage().getStreamedText().map(text -> ByteString.emptyByteString())

@@ -25,7 +25,7 @@ import java.util.function.Consumer;
 
 /** A swarm without nodes, such as that of a {@link LeaderWarmup}. It cannot be joined or left. */
 public record FixedSwarm(ActiveSwarm active) implements SwarmLifecycle {
-  /** Creates it for a manager that is alone. */
+  /** Creates a swarm with a single manager, no agents and no external CA. */
   public static FixedSwarm of(
       LiveView view, Commands commands, EventLog log, SecretBox box, IdSource ids) {
     return new FixedSwarm(

@@ -16,7 +16,10 @@ import org.apache.pekko.actor.typed.ActorSystem;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Prepares a daemon outside of a swarm: most of a join's time would go to code that runs first. */
+/**
+ * Warms up the JVM of a daemon that is in no swarm yet, by letting a temporary node join a fake
+ * manager. Otherwise, most of a real join's time would be spent on running cold code.
+ */
 public final class JoinWarmup implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(JoinWarmup.class);
 
@@ -72,7 +75,7 @@ public final class JoinWarmup implements AutoCloseable {
   private void rehearse() throws IOException {
     LOG.info(
         "warming up with a temporary node; its lines (node warmup, 127.0.0.1) do not concern this one");
-    // The operator's settings may name volume drivers and places to look for managers.
+    // Use the defaults, because the real settings may name volume drivers and discovery services.
     Settings defaults = Settings.load(null);
     Path folder = Files.createTempDirectory("skep-warmup");
     temporary = Optional.of(folder);

@@ -116,7 +116,7 @@ final class LeaderWarmup implements AutoCloseable {
     }
   }
 
-  /** Plans that the end of the swarm interrupts would be logged as warnings. */
+  /** Waits for the tasks' removal, because stopping the leader mid-plan would log warnings. */
   private static void awaitNoTasks(ManagerSystem system) throws InterruptedException {
     long deadline = System.nanoTime() + ANSWER.toNanos();
     do {
@@ -124,7 +124,7 @@ final class LeaderWarmup implements AutoCloseable {
     } while (!system.view().current().tasks().isEmpty() && System.nanoTime() - deadline < 0);
   }
 
-  /** There are no agents to notify in a warm-up. */
+  /** The leader's dependencies, with no agents to notify. */
   private static TermActors.Dependencies dependencies(
       Settings settings, SwarmJournal journal, SecretBox box, IdSource ids) {
     NodeMonitoring monitoring =

@@ -42,7 +42,7 @@ import org.apache.pekko.actor.typed.Props;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
 
-/** Plays a manager's part in a join, on the loopback interface and with throw-away keys. */
+/** A fake manager for {@link JoinWarmup}. Accepts joins on loopback, with throw-away keys. */
 final class PracticeManager implements AutoCloseable {
   private static final String NAME = "warmup";
 

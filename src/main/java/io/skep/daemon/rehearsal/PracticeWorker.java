@@ -32,16 +32,13 @@ import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.util.ByteString;
 
 /**
- * A temporary node that joins a {@link PracticeManager}. Its containers are in memory, so it
- * changes nothing on the host.
+ * A temporary node that joins a {@link PracticeManager} to warm up the JVM. Its containers are in
+ * memory, so it changes nothing on the host.
  *
- * @param engine answers only the ping and {@code docker info}
+ * @param engine used only for the ping and {@code docker info}
  */
 record PracticeWorker(ActorSystem<?> system, Settings settings, EngineProxy engine) {
-  /**
-   * Starts the node in a directory, sends it the requests of {@code docker swarm join}, and stops
-   * it.
-   */
+  /** Starts the node, sends it the requests of {@code docker swarm join}, and stops it. */
   void join(PracticeManager manager, Path folder) throws IOException {
     InstantSource clock = InstantSource.system();
     ListenAddress socket = new ListenAddress.Unix(folder.resolve("api"));
@@ -64,8 +61,8 @@ record PracticeWorker(ActorSystem<?> system, Settings settings, EngineProxy engi
                 clock,
                 RequestLog.MOST_BYTES);
         ApiServer _ = serve(options, host, records)) {
-      // A worker never listens on its port, but the usual one would make it try those of the real
-      // node. A fixed one would make the daemons of one host try the same port for gossip.
+      // A worker does not listen on this port, but its other ports, such as gossip, derive from it.
+      // The default would clash with the real node, and a constant with other daemons on this host.
       long port = 1 + ProcessHandle.current().pid() % 2_000;
       String body =
           """

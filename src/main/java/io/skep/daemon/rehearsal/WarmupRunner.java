@@ -15,10 +15,7 @@ import org.slf4j.LoggerFactory;
 public final class WarmupRunner implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(WarmupRunner.class);
 
-  /**
-   * The polling interval. Also delays the warm-up, which must not compete for the CPU with the
-   * start of the node.
-   */
+  /** Also delays the warm-up, so that it does not compete for CPU with the node's start. */
   private static final Duration LOOK = Duration.ofSeconds(2);
 
   private static final Duration END = Duration.ofSeconds(5);
@@ -41,12 +38,7 @@ public final class WarmupRunner implements AutoCloseable {
     this.thread = Thread.ofVirtual().name("skep-warmup").unstarted(this::warmUp);
   }
 
-  /**
-   * Starts to wait for a suitable time.
-   *
-   * @param manager the manager part of this node, if it has one
-   * @param folder is created and deleted
-   */
+  /** Starts in the background. The directory is created and deleted by the warm-up. */
   public static WarmupRunner begin(
       Supplier<Optional<SwarmManager>> manager,
       Settings settings,
@@ -62,7 +54,7 @@ public final class WarmupRunner implements AutoCloseable {
   private void warmUp() {
     try {
       Optional<SwarmManager> follows = Optional.empty();
-      // The first look can fall into the last moments of a join.
+      // Require two good polls in a row, because the first can fall into the end of a join.
       for (int settled = 0; settled < 2; ) {
         Thread.sleep(LOOK);
         follows = manager.get();

@@ -1,4 +1,4 @@
-/** Lets a follower lead a swarm of its own once, so that a failover is quick. */
+/** Warms up the JVM with temporary swarms and nodes, so that failovers and joins are fast. */
 @NullMarked
 package io.skep.daemon.rehearsal;
 

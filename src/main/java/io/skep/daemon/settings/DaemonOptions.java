@@ -16,9 +16,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * The command line options of the daemon.
  *
- * @param hosts where the API listens: unix sockets, and TCP on loopback
+ * @param hosts where the API listens: Unix sockets, and TCP on loopback
  * @param engine the Docker Engine that gets all requests that do not concern the swarm
- * @param containers runs the swarm's containers; uses the same engine, except in a training run
+ * @param containers runs the swarm's containers; the same engine, except during a JVM warm-up
  * @param defaultAdvertiseAddress an address or the name of an interface
  * @param metrics where the metrics are published without authentication
  */
@@ -30,7 +30,6 @@ public record DaemonOptions(
     Settings settings,
     @Nullable String defaultAdvertiseAddress,
     Optional<ListenAddress.Tcp> metrics) {
-  /** Throws {@link StartupException} if an address is not allowed. */
   public DaemonOptions {
     hosts = List.copyOf(hosts);
     for (ListenAddress host : hosts) {
@@ -54,7 +53,6 @@ public record DaemonOptions(
     return !(engine instanceof ListenAddress.Tcp tcp) || tcp.host().isLoopbackAddress();
   }
 
-  /** Parses the node's generic resources. Errors name the option. */
   public static List<GenericResource> resources(List<String> texts) {
     try {
       return GenericResources.parse(texts);
@@ -68,7 +66,6 @@ public record DaemonOptions(
     return port("--metrics-addr", text);
   }
 
-  /** The same for another option. */
   static ListenAddress.Tcp port(String option, String text) {
     String whole = text.startsWith(":") ? "0.0.0.0" + text : text;
     try {
@@ -82,7 +79,6 @@ public record DaemonOptions(
         option + ": " + text + " (expected: ADDR:PORT, such as 10.0.0.1:9323, or :9323)");
   }
 
-  /** Parses an address. Errors name the option. */
   public static ListenAddress address(String option, String text) {
     try {
       return ListenAddress.parse(text);

@@ -3,11 +3,11 @@ package io.skep.daemon.settings;
 import com.typesafe.config.ConfigValue;
 
 /**
- * Something in the settings that is probably not what was meant. None stops a daemon, since earlier
- * releases started with such files.
+ * A probable mistake in the settings. A finding never stops the daemon, because earlier releases
+ * started with such files.
  *
  * @param text the file and line, the value, and what was expected
- * @param instead what a daemon does about a value that it does not use; empty if it uses the value
+ * @param instead what the daemon does instead of using the value; empty if it uses the value
  */
 public record Finding(String text, String instead) {
   static Finding warning(ConfigValue at, String words) {
@@ -24,7 +24,7 @@ public record Finding(String text, String instead) {
     return !instead.isEmpty();
   }
 
-  /** The text for a running daemon, with the consequence. */
+  /** The text that a running daemon logs, including what it does instead. */
   public String inEffect() {
     return isError() ? text + "; " + instead : text;
   }

@@ -21,7 +21,6 @@ public record MembershipSettings(
     FailureDetectorSettings failureDetector,
     SessionSettings session,
     LinkSettings link) {
-  /** Reads the settings from {@code skep}. */
   public static MembershipSettings read(Config skep) {
     Config gossip = skep.getConfig("gossip");
     Config nodes = skep.getConfig("nodes");
@@ -51,7 +50,7 @@ public record MembershipSettings(
             session.getDuration("retry-most")));
   }
 
-  /** A number without a unit means milliseconds, so one that was meant as seconds is refused. */
+  /** Refuses tiny durations, which are probably seconds written without a unit. */
   private static Duration noneOrAtLeast(Config nodes, String key, Duration least) {
     Duration given = nodes.getDuration(key);
     if (!given.isZero() && given.compareTo(least) < 0) {

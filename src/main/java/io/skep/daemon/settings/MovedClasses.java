@@ -10,8 +10,8 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * The classes that the settings files of earlier releases name, and that have moved since. Those
- * releases offered their whole {@code reference.conf} for copying, with Pekko's wiring in it.
+ * Updates the names of moved classes in old settings files. Earlier releases invited users to copy
+ * their whole {@code reference.conf}, which names the classes of Pekko plugins.
  */
 final class MovedClasses {
   private static final Map<String, String> TODAY =

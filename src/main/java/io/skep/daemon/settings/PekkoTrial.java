@@ -11,8 +11,8 @@ import org.apache.pekko.actor.ActorSystem;
 import org.apache.pekko.serialization.SerializationExtension;
 
 /**
- * Tries the settings that Pekko reads, by starting an actor system with them. Only Pekko knows
- * which classes, dispatchers and values it accepts.
+ * Validates Pekko's settings by starting a throw-away actor system, because only Pekko knows which
+ * classes, dispatchers and values it accepts.
  */
 final class PekkoTrial {
   private static final List<String> PLUGINS =
@@ -50,7 +50,7 @@ final class PekkoTrial {
   }
 
   private static void start(Config all) throws ClassNotFoundException {
-    // A trial opens no port.
+    // The local provider opens no port.
     Config local = ConfigFactory.parseString("pekko.actor.provider = local").withFallback(all);
     ActorSystem system = ActorSystem.create("trial", local);
     try {

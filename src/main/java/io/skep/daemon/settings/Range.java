@@ -6,11 +6,11 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * The values of a setting with which a daemon can run: milliseconds, bytes or a count, inclusive.
- * Settings that are not listed here are checked by the code that reads them.
+ * The allowed values of a setting, inclusive, in milliseconds, bytes or as a count. Settings that
+ * are not listed here are checked by the code that reads them.
  */
 record Range(long least, long most) {
-  /** Timers count their ticks in 32 bits, which ends a little later. */
+  /** The longest delay, because timers count ticks in 32 bits and overflow a little later. */
   private static final long YEAR = Duration.ofDays(365).toMillis();
 
   private static final Set<String> INTERVALS =

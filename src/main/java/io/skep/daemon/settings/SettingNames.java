@@ -24,11 +24,11 @@ public final class SettingNames {
   private SettingNames() {}
 
   /**
-   * Returns the findings for keys outside {@code skep}, which may belong to libraries or be
-   * variables of the file.
+   * Checks the keys. An unknown key outside {@code skep} is only a finding, because it may belong
+   * to a library or be a variable of the file.
    *
-   * @param own the file, not resolved
-   * @param known all defaults, also those of libraries
+   * @param own the user's file, unresolved
+   * @param known all defaults, including those of libraries
    * @throws ConfigException for an unknown key below {@code skep}
    */
   public static List<Finding> unknown(Config own, Config known) {
@@ -68,7 +68,7 @@ public final class SettingNames {
     return key.startsWith("skep.");
   }
 
-  /** Whether the file substitutes this key, or a block that it is in. */
+  /** Whether the file uses this key, or an enclosing block, in a substitution. */
   private static boolean isVariable(String key, String text) {
     return VARIABLE
         .matcher(text)
@@ -76,10 +76,7 @@ public final class SettingNames {
         .anyMatch(use -> (key + ".").startsWith(use.group(1) + "."));
   }
 
-  /**
-   * The most similar known key. A missing {@code skep.} prefix is checked first, as the most likely
-   * mistake.
-   */
+  /** The most similar known key; tries the likeliest mistake, a missing prefix, first. */
   private static Optional<String> meant(String key, Config known) {
     String whole = "skep." + key;
     return known.hasPathOrNull(whole)
@@ -90,7 +87,6 @@ public final class SettingNames {
             .filter(each -> distance(key, each) <= key.length() / SHARE);
   }
 
-  /** The Levenshtein distance. */
   private static int distance(String from, String to) {
     int[] row = new int[to.length() + 1];
     for (int j = 0; j <= to.length(); j++) {

@@ -19,7 +19,7 @@ public final class SettingValues {
   private static final String SIZE = "skep.retention.size";
   private static final String KEY_MEMORY = "skep.api.key-memory";
 
-  /** The limits that erase history for good if they are smaller than they were meant to be. */
+  /** The limits that permanently erase history if they are set too low by mistake. */
   private static final Set<String> OF_HISTORY =
       Set.of(AGE, SIZE, "skep.retention.refused-age", "skep.trail.ttl");
 
@@ -29,11 +29,7 @@ public final class SettingValues {
   private static final Pattern IN_M = Pattern.compile(".*[\\d.][\\s\\p{Z}]*m[\\s\\p{Z}]*");
   private static final Pattern CURLY_QUOTES = Pattern.compile("[\u2018-\u201e]");
 
-  /**
-   * Settings with which a daemon can run.
-   *
-   * @param all has another value wherever a finding is an error
-   */
+  /** The checked settings, in which each value with an error has been replaced. */
   public record Usable(Config all, List<Finding> findings) {}
 
   private final Config defaults;
@@ -46,9 +42,8 @@ public final class SettingValues {
   }
 
   /**
-   * Checks each value that is not the default.
+   * Checks each non-default value of the resolved config.
    *
-   * @param all the complete settings, resolved
    * @throws ConfigException if a value has the wrong type, with its line
    */
   public static Usable of(Config all, Config defaults) {
@@ -125,7 +120,7 @@ public final class SettingValues {
     }
   }
 
-  /** Looks for a limit that has a unit, but probably not the one that was meant. */
+  /** Checks a history limit for a unit that is probably not the intended one. */
   private void history(String key, ValueKind kind, long amount) {
     if (kind == ValueKind.SIZE) {
       if (amount < MIB) {

@@ -46,12 +46,12 @@ import org.jspecify.annotations.Nullable;
  * @param stopTimeout the maximum duration of a clean stop
  * @param leaderWait how long a request waits for a leader
  * @param warmupWrites the number of writes with which a follower warms up the leader's code
- * @param keyMemory how long the response to a request with an idempotency key is remembered
- * @param control limits of the control port
+ * @param keyMemory how long the response for an idempotency key is remembered
+ * @param control limits of the port on which managers serve other nodes
  * @param renewal when a node renews its certificate
  * @param agent timeouts of the agent
  * @param membership failure detection and sessions
- * @param findings the slips in the file; values that are errors are not in {@code all}
+ * @param findings probable mistakes in the file; erroneous values are replaced in {@code all}
  */
 public record Settings(
     Config all,
@@ -90,17 +90,16 @@ public record Settings(
     }
   }
 
-  /** What a daemon with these settings tells its operator. */
   public List<String> warnings() {
     return findings.stream().map(Finding::inEffect).toList();
   }
 
-  /** The places that know the addresses of managers. */
+  /** The discovery services in which the managers' addresses are looked up. */
   public List<Discovery> discovery() {
     return all.getStringList("skep.discovery").stream().map(Discovery::of).toList();
   }
 
-  /** Where the API listens for other hosts, if anywhere. */
+  /** The TLS address of the API for remote clients; empty if there is none. */
   public Optional<ListenAddress.Tcp> tlsAddress() {
     return Optional.of(all.getString("skep.tls.listen"))
         .filter(text -> !text.isEmpty())
@@ -108,8 +107,8 @@ public record Settings(
   }
 
   /**
-   * Also reads what only managers need, so that a wrong value shows before a promotion, and what
-   * the daemon reads later in its start.
+   * Validates the settings that are otherwise read later or only on managers, so that a wrong value
+   * is noticed early, and not at a promotion.
    *
    * @throws StartupException with the value and what was expected
    */
@@ -230,7 +229,6 @@ public record Settings(
         agent.getInt("long-calls"));
   }
 
-  /** The settings of the leader. */
   public TermActors.Settings leader() {
     return new TermActors.Settings(
         entityIdle(), entityMaximumWaiting(), commandTimeout(), Limits.of(all));

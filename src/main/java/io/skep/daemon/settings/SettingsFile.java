@@ -12,13 +12,13 @@ import java.util.regex.Pattern;
 
 /** Parses a settings file of this or an earlier release. */
 public final class SettingsFile {
-  /** HOCON ends a comment only at a line feed, so all that follows would be part of it. */
+  /** HOCON ends a comment only at LF, so after a lone CR it would swallow the next lines. */
   private static final Pattern COMMENT_WITHOUT_END = Pattern.compile("(#|//)[^\r\n]*\r+[^\r\n]");
 
   private SettingsFile() {}
 
   /**
-   * Returns the file's settings, with today's names for classes that have moved.
+   * Returns the file's settings, with the current names of classes that have moved.
    *
    * @throws ConfigException with the file, and the line if there is one
    */

@@ -5,7 +5,7 @@ import com.typesafe.config.ConfigValue;
 import java.util.Map;
 import java.util.Set;
 
-/** What a setting's value is. It follows from the default, so that new settings need no entry. */
+/** The type of a setting, inferred from its default so that new settings need no entry here. */
 enum ValueKind {
   DURATION,
   SIZE,
@@ -14,7 +14,7 @@ enum ValueKind {
   LIST,
   TEXT;
 
-  /** The settings that can be {@code off}, and what else they take. */
+  /** The settings that can be {@code off}, each with the type of its other values. */
   private static final Map<String, ValueKind> UNLESS_OFF =
       Map.of(
           "skep.retention.age", DURATION,

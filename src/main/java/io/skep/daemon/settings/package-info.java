@@ -1,7 +1,4 @@
-/**
- * The options and settings of the daemon, and the slips in a settings file: unknown keys, missing
- * units, bad ranges.
- */
+/** The daemon's options and settings, and their validation: unknown keys, units and ranges. */
 @NullMarked
 package io.skep.daemon.settings;
 

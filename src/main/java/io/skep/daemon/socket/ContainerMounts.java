@@ -10,7 +10,6 @@ import java.util.concurrent.FutureTask;
 
 /** Reads and changes the mounts of a running container. Needs Linux 5.2. */
 final class ContainerMounts {
-  // Constants of the kernel's interface.
   private static final long AT_FDCWD = -100;
   private static final long O_CLOEXEC = 0x80000;
   private static final long OPEN_TREE_CLONE = 1;
@@ -28,7 +27,7 @@ final class ContainerMounts {
   private final String table;
 
   /**
-   * Reads the mounts of a container by its first process.
+   * Reads the mounts of a container through its init process.
    *
    * @throws IOException if this host has no such process in that container
    */
@@ -36,13 +35,13 @@ final class ContainerMounts {
     this.pid = pid;
     this.table =
         Files.readString(Path.of("/proc/" + pid + "/mountinfo"), StandardCharsets.ISO_8859_1);
-    // Files such as /etc/hostname come from a directory with the container's id.
+    // Guards against a wrong PID: the source of /etc/hostname contains the container's ID.
     if (!table.contains(container)) {
       throw new IOException("process " + pid + " does not have the container's mounts");
     }
   }
 
-  /** Counts the mounts of files with this name. The kernel adds a suffix to deleted ones. */
+  /** Counts the mounts of files with this name; deleted ones have a suffix and do not match. */
   long liveMountsOf(Path file) {
     return table
         .lines()
@@ -53,7 +52,7 @@ final class ContainerMounts {
   /**
    * Mounts a file of the host in place of what is mounted at the target.
    *
-   * @return false if that is a directory, on which no file can be mounted
+   * @return false if the target is a directory, on which no file can be mounted
    */
   boolean replace(Path source, String target, boolean readOnly)
       throws IOException, InterruptedException {
@@ -64,7 +63,7 @@ final class ContainerMounts {
                 return replace(kernel, kernel.text(source.toString()), target, readOnly);
               }
             });
-    // A thread of its own, as it never comes back from the container's namespace.
+    // Use a throw-away thread, because it stays in the container's mount namespace.
     Thread.ofPlatform().daemon().name("remount").start(work);
     try {
       return work.get();
@@ -81,11 +80,12 @@ final class ContainerMounts {
         kernel.open(Call.OPENAT, AT_FDCWD, kernel.text("/proc/" + pid + "/ns/mnt"), O_CLOEXEC);
     kernel.require(Call.UNSHARE, CLONE_FS);
     kernel.require(Call.SETNS, namespace, CLONE_NEWNS);
-    // From here on all paths are the container's, so its links cannot lead to the host.
+    // From here on paths resolve inside the container, so its symlinks cannot reach the host.
     if (kernel.attempt(Call.CHDIR, target) == 0) {
       return false;
     }
-    // Nothing can be mounted on a deleted file; an interrupted attempt may have unmounted that.
+    // Unmount first, because nothing can be mounted on a deleted file. This may fail if an
+    // interrupted attempt has already done it.
     kernel.attempt(Call.UMOUNT2, target, MNT_DETACH | UMOUNT_NOFOLLOW);
     kernel.require(
         Call.MOVE_MOUNT, copy, kernel.text(""), AT_FDCWD, target, MOVE_MOUNT_F_EMPTY_PATH);

@@ -11,9 +11,10 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * In whose name the clients of a socket act.
+ * The identity under which requests on a container's API socket run. A passed socket is one given
+ * to a container that is not a task; it acts for the client that created the container.
  *
- * @param role of a task; null for all rights. Any other client has the rights of its grants
+ * @param role for a task, its role, or null for all rights; other clients have their usual rights
  * @param credential the fingerprint of the token or certificate that must still be valid; empty if
  *     the client needed none
  */
@@ -24,12 +25,12 @@ record Holder(Principal client, @Nullable String role, String credential) {
   private static final String ROLE = "io.skep.passed.role";
   private static final String FILE = "task.sock";
 
-  /** Returns the holder of the socket that was passed to an element of the engine's list. */
+  /** Returns the owner of the passed socket of an entry in the engine's container list. */
   static Optional<Holder> of(JsonNode container) {
     JsonNode labels = container.path("Labels");
     Principal task = Principal.task(labels.path(TASK).asText());
     Principal other = Principal.parse(labels.path(CREATOR).asText());
-    // Anybody who creates containers or images can set labels; such a mount is a privileged right.
+    // Check the mount too: any creator can set labels, but such a mount needs privileges.
     return Stream.of(
             new Holder(task, labels.path(ROLE).textValue(), ""),
             new Holder(other, null, labels.path(CREDENTIAL).asText()))
@@ -37,12 +38,12 @@ record Holder(Principal client, @Nullable String role, String credential) {
         .findFirst();
   }
 
-  /** Whether this is the path of a passed socket, whoever holds it. */
+  /** Whether the path is that of any passed socket. */
   static boolean isPassed(String path) {
     return path.matches(".*/skep/passed/[0-9a-f-]{36}/task\\.sock");
   }
 
-  /** Sets the labels that tell the next daemon whose socket a container has. */
+  /** Sets the labels from which a restarted daemon learns the owner of a container's socket. */
   void label(ObjectNode labels) {
     labels.remove(List.of(TASK, ROLE, CREATOR, CREDENTIAL));
     if (!client.isTask()) {
@@ -55,13 +56,13 @@ record Holder(Principal client, @Nullable String role, String credential) {
     }
   }
 
-  /** Names the folder of its passed socket. A client's name may be too long for such a path. */
+  /** The name of the socket's directory: a hash, because socket paths are limited in length. */
   String folder() {
     String text = client + " " + (client.isTask() ? role : credential);
     return UUID.nameUUIDFromBytes(text.getBytes(StandardCharsets.UTF_8)).toString();
   }
 
-  /** Returns the path of its passed socket below the folder of all of them. */
+  /** The socket's path relative to the directory of all passed sockets. */
   String socket() {
     return folder() + "/" + FILE;
   }

@@ -15,15 +15,18 @@ import org.apache.pekko.util.ByteString;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Does work with the engine in the background, in order, and waits for an engine that is away. */
+/**
+ * Runs jobs against the local Docker Engine in the background, in order, retrying while the engine
+ * is down. Also detects restarts of the engine.
+ */
 final class LocalEngine implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(LocalEngine.class);
   private static final Duration RETRY = Duration.ofSeconds(2);
 
-  /** Nearly none: {@code {"type":["daemon"]}}. Only their end matters. */
+  /** Only daemon events, which are rare: the stream is read only to notice when it ends. */
   private static final String EVENTS = "/events?filters=%7B%22type%22:%5B%22daemon%22%5D%7D";
 
-  /** Work that is repeated from its start if it fails. */
+  /** A job that is retried from the start if it fails. */
   interface Work {
     void run() throws IOException, ExecutionException, InterruptedException;
   }
@@ -33,24 +36,18 @@ final class LocalEngine implements AutoCloseable {
       Executors.newSingleThreadExecutor(Thread.ofVirtual().name("sockets").factory());
   private final Thread watcher;
 
-  /**
-   * Creates it without asking the engine anything.
-   *
-   * @param restarted is called after each restart of the engine, from {@link #watch} on
-   */
+  /** Once {@link #watch} has been called, the callback runs after each engine restart. */
   LocalEngine(EngineClient client, Runnable restarted) {
     this.client = client;
     this.watcher = Thread.ofVirtual().name("engine-restarts").unstarted(() -> follow(restarted));
   }
 
-  /** Returns at once. */
   synchronized void later(Work work) {
     if (!thread.isShutdown()) {
       thread.execute(() -> repeat(work));
     }
   }
 
-  /** Begins to look out for restarts, unless it does so already. */
   synchronized void watch() {
     if (!thread.isShutdown() && watcher.getState() == Thread.State.NEW) {
       watcher.start();
@@ -98,7 +95,7 @@ final class LocalEngine implements AutoCloseable {
     return get("/containers/" + container + "/json");
   }
 
-  /** Starts or stops a container, and returns whether the engine has done so. */
+  /** Sends an action such as {@code start} to a container, and returns whether it succeeded. */
   boolean tell(String container, String verb) throws ExecutionException, InterruptedException {
     return send("POST", "/containers/" + container + "/" + verb).head().status() < 400;
   }

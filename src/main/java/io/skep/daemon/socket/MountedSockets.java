@@ -21,7 +21,10 @@ import java.util.function.IntSupplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Serves the API at the sockets of containers, for as long as the daemon runs. Thread-safe. */
+/**
+ * Serves the API at the sockets that containers mount in place of Docker's socket, both for tasks
+ * and for plain containers (those that are not tasks). Thread-safe.
+ */
 public final class MountedSockets implements ApiSockets, AutoCloseable {
   private final @Nullable Path engine;
   private final List<Path> own;
@@ -32,7 +35,6 @@ public final class MountedSockets implements ApiSockets, AutoCloseable {
   private final PassedSockets passed;
   private final PlainContainers plain;
 
-  /** Creates it for a daemon whose API will listen on these addresses. */
   public MountedSockets(
       List<ListenAddress> hosts, EngineProxy engine, Identities identities, IntSupplier defaults) {
     this.engine = file(engine.client().address()).orElse(null);
@@ -53,18 +55,15 @@ public final class MountedSockets implements ApiSockets, AutoCloseable {
         : Optional.empty();
   }
 
-  /**
-   * Opens the sockets of plain containers in the background. They must be there before a client can
-   * start such a container.
-   */
+  /** Reopens the sockets of plain containers, in the background, so that they can be started. */
   public void resume() {
     passed.resume(remounts);
     followUsualPath();
   }
 
   /**
-   * The usual path may have changed hands, and an engine that makes its own socket starts its
-   * containers before that has been moved.
+   * Renews the mounts of Docker's default socket path if Skep has taken that path over, because a
+   * starting engine mounts its own socket into containers before that socket is moved aside.
    */
   private void followUsualPath() {
     Path moved = Path.of(SocketPaths.MOVED);
@@ -73,7 +72,7 @@ public final class MountedSockets implements ApiSockets, AutoCloseable {
     }
   }
 
-  /** Starts to answer containers, and renews the mounts of this server's own sockets. */
+  /** Starts to serve containers, and renews the mounts of the daemon's own API sockets. */
   public void serveBy(ApiServer started) {
     server.complete(started);
     remounts.start(Set.copyOf(own), Remounts.OnFailure.WARN);
@@ -82,17 +81,17 @@ public final class MountedSockets implements ApiSockets, AutoCloseable {
     }
   }
 
-  /** Wraps the handler that creates containers, so that they get a socket of their creator. */
+  /** Wraps the create handler, so that a container gets a socket with its creator's rights. */
   public Handler passingOn(Handler creation) {
     return request -> plain.create(request, creation);
   }
 
-  /** Wraps a handler that describes containers, so that their mounts are as they were written. */
+  /** Wraps an inspect or list handler, so that it shows the mount sources as requested. */
   public Handler showing(Handler description) {
     return request -> description.handle(request).thenApply(plain::shown);
   }
 
-  /** The paths at which a container finds the engine instead of this daemon. */
+  /** The socket paths that lead to the engine and not to this daemon. */
   public List<String> enginePaths() {
     return Stream.concat(Stream.ofNullable(engine), Stream.of(HostSockets.USUAL))
         .map(Path::toString)
@@ -100,7 +99,7 @@ public final class MountedSockets implements ApiSockets, AutoCloseable {
         .toList();
   }
 
-  /** Where a task mounts the whole directory, a new file of the engine takes its socket's place. */
+  /** Remounts, because the engine's new socket hides ours where a task mounts its directory. */
   private void engineRestarted() {
     remount(served.paths());
     followUsualPath();

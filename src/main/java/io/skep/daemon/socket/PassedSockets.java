@@ -21,9 +21,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Serves the sockets of plain containers. All containers of one creator share a socket, which stays
- * open for as long as one of them exists. Their labels tell the next daemon whose it is.
- * Thread-safe.
+ * Serves the API sockets that are passed to plain containers (those that are not tasks). All
+ * containers of one creator share a socket, which stays open while one of them exists. After a
+ * daemon restart, the containers' labels identify the creator. Thread-safe.
  */
 final class PassedSockets {
   private static final Logger LOG = LoggerFactory.getLogger(PassedSockets.class);
@@ -34,10 +34,10 @@ final class PassedSockets {
   private final LocalEngine engine;
   private final Map<Holder, Path> opened = new HashMap<>();
 
-  /** One element for each container that is being created, which no list has yet. */
+  /** One entry for each container that is being created, and that the engine may not list yet. */
   private final List<Holder> creating = new ArrayList<>();
 
-  /** Those to close unless the engine lists a container of theirs, or they create one meanwhile. */
+  /** Owners whose socket will be closed, unless they turn out to have or create a container. */
   private final Set<Holder> idle = new HashSet<>();
 
   PassedSockets(ServedSockets served, LocalEngine engine) {
@@ -45,7 +45,7 @@ final class PassedSockets {
     this.engine = engine;
   }
 
-  /** Keeps the holder's socket open while a container is created with it. */
+  /** Keeps the owner's socket open while a container is created with it. */
   <T> CompletionStage<T> lend(Holder holder, Function<Path, CompletionStage<T>> creation) {
     return CompletableFuture.completedFuture(begin(holder))
         .thenCompose(creation)
@@ -78,7 +78,7 @@ final class PassedSockets {
           memory
               .make(holder.folder())
               .orElseThrow(() -> new IOException("this node has no file system in memory (tmpfs)"));
-      // After a reboot the engine may have made it, open to all, for a container that it starts.
+      // After a reboot, the engine may have created the directory with open permissions.
       Files.setPosixFilePermissions(folder, PosixFilePermissions.fromString("rwx------"));
       Path socket = folder.resolveSibling(holder.socket());
       served.open(socket, holder);
@@ -89,7 +89,7 @@ final class PassedSockets {
     }
   }
 
-  /** Serves, in the background, the sockets that were passed on under an earlier daemon. */
+  /** Reopens, in the background, the sockets that were passed before the daemon restarted. */
   void resume(Remounts remounts) {
     engine.later(
         () -> {
@@ -105,7 +105,7 @@ final class PassedSockets {
         });
   }
 
-  /** Closes, in the background, the sockets without a container, unless their task still runs. */
+  /** Asynchronously closes the sockets that have no container and no running task as owner. */
   synchronized void closeUnused() {
     if (!opened.isEmpty()) {
       engine.later(

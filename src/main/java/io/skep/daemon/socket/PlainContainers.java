@@ -24,19 +24,21 @@ import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.apache.pekko.util.ByteString;
 
-/** Gives plain containers that mount Docker's socket the swarm's API in their creator's name. */
+/**
+ * Rewrites requests for plain containers (those that are not tasks) that mount Docker's socket.
+ * They get a socket of the swarm's API instead, with the rights of the container's creator.
+ */
 record PlainContainers(
     Supplier<HostSockets> host, ServedSockets served, PassedSockets passed, IntSupplier defaults) {
   private static final ByteString ANY_LABEL = ByteString.fromString(SocketSources.WRITTEN);
   private static final String NO_ROLE =
       SocketLabels.ROLE + " limits only services; this container has the rights of its creator";
 
-  /** Handles a request to create a container. */
   CompletionStage<ApiResponse> create(ApiRequest request, Handler creation) {
     if (request.body().isEmpty() || !(request.json() instanceof ObjectNode container)) {
       return creation.handle(request);
     }
-    // A task that inspects itself finds the real source of its mount.
+    // A task may also name its own socket, whose real path it sees by inspecting itself.
     Set<Path> own = served.pathsOf(request.principal());
     Predicate<String> isSocket =
         sockets().or(source -> own.stream().anyMatch(path -> isAt(source, path)));
@@ -70,7 +72,7 @@ record PlainContainers(
         : created;
   }
 
-  /** Converts the description of one or more containers. */
+  /** Restores the originally requested mount sources in an inspect or list response. */
   ApiResponse shown(ApiResponse answer) {
     if (!(answer.body() instanceof ApiResponse.Whole(ByteString bytes))
         || !bytes.containsSlice(ANY_LABEL)) {
@@ -80,7 +82,7 @@ record PlainContainers(
     return changed(answer, container -> SocketSources.showAsWritten(container, isSocket));
   }
 
-  /** A passed socket counts too, so that a copy of a container acts for the one who copies it. */
+  /** Matches passed sockets too, so that a copied container acts for whoever copied it. */
   private Predicate<String> sockets() {
     HostSockets now = host.get();
     return source -> now.isDockers(source) || Holder.isPassed(source);
@@ -110,7 +112,7 @@ record PlainContainers(
             request.headers().value(AccessControl.CREDENTIAL).orElse(""));
   }
 
-  /** Changes the object, or each of the objects, in an answer that is no error. */
+  /** Applies a change to the JSON object, or to each object, of a successful response. */
   private static ApiResponse changed(ApiResponse answer, Consumer<ObjectNode> change) {
     if (answer.status() >= 300 || !(answer.body() instanceof ApiResponse.Whole(ByteString bytes))) {
       return answer;

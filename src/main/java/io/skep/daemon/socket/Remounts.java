@@ -16,9 +16,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Gives containers the sockets of this daemon. A bind mount holds on to the file of the daemon that
- * has ended, and no process can listen on that file again. After a reboot there is no file until
- * the daemon runs, so the engine fails to start the containers that mount it.
+ * Reconnects containers to this daemon's sockets. After a daemon restart, a bind mount still refers
+ * to the old socket file, on which no process can listen again. After a reboot, the file is missing
+ * until the daemon runs, so the engine fails to start the containers that mount it.
  *
  * @param engineSocket null if the engine is reached by TCP
  */
@@ -31,14 +31,14 @@ record Remounts(LocalEngine engine, @Nullable Path engineSocket) {
     REPLACE_TASK
   }
 
-  /** Returns at once. */
+  /** Renews all mounts of the given sockets in the background. */
   void start(Set<Path> sockets, OnFailure onFailure) {
     if (!sockets.isEmpty()) {
       engine.later(() -> renewAll(sockets, onFailure));
     }
   }
 
-  /** Returns the mounts of a socket in an element of the engine's list of containers. */
+  /** Returns the mounts of a socket in an entry of the engine's container list. */
   private static List<JsonNode> mountsOf(Path socket, JsonNode container) {
     return container
         .path("Mounts")
@@ -47,7 +47,7 @@ record Remounts(LocalEngine engine, @Nullable Path engineSocket) {
         .toList();
   }
 
-  /** A reused container names the socket of its task through a link to the task's folder. */
+  /** Also follows a symlinked directory, through which a reused container mounts its socket. */
   private static boolean leadsTo(String source, Path socket) {
     Path folder = socket.getParent();
     Path named = source.endsWith("/" + socket.getFileName()) ? Path.of(source).getParent() : null;
@@ -57,7 +57,7 @@ record Remounts(LocalEngine engine, @Nullable Path engineSocket) {
               && Files.isSymbolicLink(named)
               && named.resolveSibling(Files.readSymbolicLink(named)).equals(folder));
     } catch (IOException _) {
-      return false; // The link has gone with its task.
+      return false; // The symlink was deleted with its task.
     }
   }
 
@@ -85,7 +85,7 @@ record Remounts(LocalEngine engine, @Nullable Path engineSocket) {
     }
   }
 
-  /** A container that has asked for the engine keeps it when the usual path becomes Skep's. */
+  /** Returns the engine's socket for a container labelled to want it, else the given socket. */
   private Path wanted(Path socket, JsonNode container) {
     return engineSocket != null
             && SocketPaths.same(socket.toString(), SocketPaths.USUAL)
@@ -94,7 +94,7 @@ record Remounts(LocalEngine engine, @Nullable Path engineSocket) {
         : socket;
   }
 
-  /** Whether the engine has tried to start it by its restart policy, and missed the socket. */
+  /** Whether a start under the container's restart policy failed for lack of the socket. */
   private static boolean failedWithout(Path socket, JsonNode container) {
     return !Set.of("", "no").contains(container.at("/HostConfig/RestartPolicy/Name").asText())
         && container.at("/State/Error").asText().contains(socket.toString());
@@ -131,7 +131,7 @@ record Remounts(LocalEngine engine, @Nullable Path engineSocket) {
           name,
           e.getMessage(),
           replace ? "stopping it, so that its task is replaced" : "restart it to reach the API");
-      // A container with Compose's rules would stay stopped.
+      // Restart a container with Compose's restart rules, because it would stay stopped.
       String order = container.at("/Config/Labels").has(ComposeService.LABEL) ? "restart" : "stop";
       if (replace && !engine.tell(id, order)) {
         LOG.warn("the engine did not stop container {}", name);

@@ -21,8 +21,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The open sockets at which clients count as a task, or as the creator of their container.
- * Thread-safe.
+ * The open API sockets of containers. Requests on such a socket run as a task, or as the client
+ * that created the container. Thread-safe.
  */
 final class ServedSockets implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(ServedSockets.class);
@@ -53,14 +53,14 @@ final class ServedSockets implements AutoCloseable {
     }
     var _ = server.thenAccept(socket::serveBy);
     if (holder.role() != null) {
-      // The role is the limit. On the host, the directory keeps others out.
+      // Open to all users, because the role limits them. On the host, the directory is private.
       Files.setPosixFilePermissions(path, PosixFilePermissions.fromString("rw-rw-rw-"));
     } else if (engine != null) {
       copyAccess(engine, path);
     }
   }
 
-  /** Lets in those users of a container who could use the engine's socket. */
+  /** Copies the engine socket's mode and owner, so that the same users have access. */
   private static void copyAccess(Path from, Path to) {
     try {
       for (String attribute : List.of("posix:permissions", "unix:gid", "unix:uid")) {
@@ -89,7 +89,7 @@ final class ServedSockets implements AutoCloseable {
         .findAny();
   }
 
-  /** A task loses its rights with its last socket. */
+  /** Closes a socket. Closing the last socket of a task revokes the task's rights. */
   synchronized void close(Path path) {
     Served gone = served.remove(path);
     if (gone != null) {

@@ -12,12 +12,12 @@ import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /**
- * Replaces the sources of a plain container's socket mounts, and shows them as they were written.
- * Tools that compare a container with their own description of it would replace it for ever, and
- * those that copy one would pass on the socket of somebody else.
+ * Replaces the sources of a container's socket mounts, and restores the original sources in
+ * responses. Otherwise, tools that compare a container with their own spec would recreate it
+ * forever, and tools that copy a container would pass on another client's socket.
  */
 final class SocketSources {
-  /** The start of the labels that keep the written source for each target. */
+  /** The prefix of the labels that store the original source of each mount target. */
   static final String WRITTEN = "io.skep.passed.source";
 
   private SocketSources() {}
@@ -34,7 +34,7 @@ final class SocketSources {
     return sources;
   }
 
-  /** Replaces some sources in a request to create a container, and returns its labels. */
+  /** Replaces the matching sources in a create request, and returns the request's labels. */
   static ObjectNode replace(ObjectNode request, Predicate<String> which, Supplier<String> by) {
     ObjectNode labels =
         request.get("Labels") instanceof ObjectNode some ? some : request.putObject("Labels");
@@ -51,9 +51,9 @@ final class SocketSources {
   }
 
   /**
-   * Converts a container, as inspected or as listed.
+   * Restores the original sources in an inspected or listed container, and hides Skep's labels.
    *
-   * @param isSocket says which sources are Docker's socket; no label can disguise any other mount
+   * @param isSocket matches Docker's socket; only such mounts change, so no label can hide others
    */
   static void showAsWritten(JsonNode container, Predicate<String> isSocket) {
     JsonNode found =
@@ -80,7 +80,7 @@ final class SocketSources {
     return WRITTEN + SocketPaths.clean(target);
   }
 
-  /** Gives each bind mount the source that the function returns for its source and target. */
+  /** Sets each bind mount's source to the function's result for its source and target. */
   private static void change(JsonNode host, BinaryOperator<String> source) {
     if (host.path("Binds") instanceof ArrayNode binds) {
       for (int index = 0; index < binds.size(); index++) {

@@ -14,8 +14,8 @@ import java.util.List;
 import java.util.Locale;
 
 /**
- * Calls the kernel from one thread, and owns the memory and descriptors of the calls. They go by
- * number, as the C library has had functions for all of them only since glibc 2.36.
+ * Makes Linux system calls from one thread, and owns their memory and file descriptors. Calls go
+ * through {@code syscall(2)}, because glibc has wrappers for all of them only since 2.36.
  */
 final class SystemCalls implements AutoCloseable {
   private static final int ARGUMENTS = 5;

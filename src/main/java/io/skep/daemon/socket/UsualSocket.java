@@ -12,17 +12,17 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The socket at Docker's usual path after {@code skep docker-socket enable}. systemd holds it and
- * hands it to each daemon, so it is there before the daemon is and stays the same over restarts.
+ * The API socket at Docker's default path, after {@code skep docker-socket enable}. It uses
+ * systemd's socket activation, so it exists before the daemon starts and survives restarts.
  */
 public final class UsualSocket {
-  /** Where the link at the usual path leads. */
+  /** The target of the symlink at Docker's default path. */
   private static final Path TARGET = Path.of("/run/skep/docker.sock");
 
   private static final Path USUAL = Path.of(SocketPaths.USUAL);
   private static final String UNIX = "unix://";
 
-  /** The first descriptor that systemd hands over. */
+  /** The first file descriptor that systemd passes. */
   private static final long HANDED = 3;
 
   private interface Step {
@@ -31,13 +31,13 @@ public final class UsualSocket {
 
   private UsualSocket() {}
 
-  /** Whether systemd has handed this process a socket. */
+  /** Whether systemd has passed a socket to this process. */
   static boolean isHanded() {
     return "1".equals(System.getenv("LISTEN_FDS"))
         && String.valueOf(ProcessHandle.current().pid()).equals(System.getenv("LISTEN_PID"));
   }
 
-  /** The paths at which this daemon answers by it. */
+  /** The paths of the activated socket; empty if it is not in use. */
   static List<Path> paths() {
     return isHanded() && isLinked() ? List.of(USUAL, TARGET) : List.of();
   }
@@ -46,12 +46,12 @@ public final class UsualSocket {
     try {
       return USUAL.resolveSibling(Files.readSymbolicLink(USUAL)).equals(TARGET);
     } catch (IOException noLink) {
-      // An engine that is starting may have the path for a moment.
+      // A starting engine may briefly replace the symlink with its own socket.
       return isHanded() && Files.exists(TARGET);
     }
   }
 
-  /** Returns the address at which the engine with this configured address answers now. */
+  /** Returns the engine's actual address, which differs if Skep has taken over its path. */
   public static String engine(String configured) {
     return configured.startsWith(UNIX)
             && SocketPaths.same(configured.substring(UNIX.length()), SocketPaths.USUAL)
@@ -60,7 +60,7 @@ public final class UsualSocket {
         : configured;
   }
 
-  /** Has the server answer at the socket, if this process has got one. */
+  /** Serves the API on the activated socket, if this process has one. */
   public static void serveBy(ApiServer server) throws IOException {
     if (!isHanded()) {
       return;
@@ -87,8 +87,8 @@ public final class UsualSocket {
   }
 
   /**
-   * Java takes a socket only as its standard input, and sends standard output and error to
-   * /dev/null both when it opens and when it closes that channel.
+   * Runs a step and restores stdout and stderr. Java inherits a socket only as stdin, and redirects
+   * stdout and stderr to /dev/null both when it opens and when it closes that channel.
    */
   private static @Nullable Channel keepingOutput(Step step) throws IOException {
     try (SystemCalls kernel = new SystemCalls()) {

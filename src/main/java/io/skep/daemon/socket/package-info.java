@@ -1,4 +1,4 @@
-/** The sockets of the API that containers mount. */
+/** The API sockets that containers mount in place of Docker's socket. */
 @NullMarked
 package io.skep.daemon.socket;
 

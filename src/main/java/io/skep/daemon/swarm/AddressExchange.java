@@ -19,14 +19,15 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Sees to it that the leader has this node's addresses, and that a manager without a leader has
- * those of the other managers. The addresses are compared after each start and each outage, not
- * only after a move: the swarm may have been restored, or a copy of this host may have stood in.
+ * Ensures that the leader has this node's current addresses, and that a manager without a leader
+ * finds the other managers. The addresses are compared after every start and outage, not only after
+ * an address change, because the swarm may have been restored from a backup, or a clone of this
+ * host may have taken its place.
  */
 final class AddressExchange implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(AddressExchange.class);
 
-  /** A node that is without a leader for this long has had an outage, and not seen an election. */
+  /** Being without a leader for longer than this counts as an outage, not an election. */
   private static final Duration OUTAGE = Duration.ofSeconds(5);
 
   private final OwnAddress own;
@@ -59,7 +60,7 @@ final class AddressExchange implements AutoCloseable {
     links.tryManagers(own.givenManagers());
   }
 
-  /** Starts the calls that are due, unless the last ones still run. Returns at once. */
+  /** Starts a search or a report in the background if one is due and none is running. */
   void step() {
     boolean connected = isConnected();
     if (connected) {
@@ -77,14 +78,12 @@ final class AddressExchange implements AutoCloseable {
     }
   }
 
-  /** Whether this node is in touch with a leader. */
   boolean isConnected() {
     return (manager != null && state.get().member())
         ? manager.managers().hasQuorum()
         : links.trouble().isEmpty() && links.heard().leader() != null;
   }
 
-  /** Whether this is one of several managers. */
   boolean hasOtherManagers() {
     return manager != null && manager.managers().members().size() > 1;
   }
@@ -136,12 +135,10 @@ final class AddressExchange implements AutoCloseable {
     }
   }
 
-  /**
-   * The addresses that the operator has given are needed until the node has stored the leader's.
-   */
+  /** Records success. Drops the operator's manager addresses once the leader's is stored. */
   private void confirm(boolean knowsLeader) throws IOException {
     if (closed) {
-      return; // The files may be those of the next move.
+      return; // The files may already belong to the next address change.
     }
     own.told();
     refusal = "";
@@ -160,7 +157,7 @@ final class AddressExchange implements AutoCloseable {
     }
   }
 
-  /** All control addresses at which a manager may be. */
+  /** All known or possible control addresses of managers. */
   List<String> managers() {
     return Stream.of(
             Stream.ofNullable(links.heard().leader()),
@@ -171,17 +168,17 @@ final class AddressExchange implements AutoCloseable {
         .toList();
   }
 
-  /** Tries these control addresses too, until the node has found its leader. */
+  /** Adds operator-supplied manager addresses, which are tried until the leader is found. */
   void giveManagers(List<String> addresses) throws IOException {
     own.giveManagers(addresses);
     links.tryManagers(addresses);
     confirmed = false;
   }
 
-  /** Why the leader does not let this host have these addresses; empty also if none answers. */
+  /** Why the leader would refuse the new addresses; empty if it accepts or does not answer. */
   Optional<String> refusalOf(SwarmState moved) throws InterruptedException {
     SwarmState now = state.get();
-    // The original of a copied manager is at the address that the copy has lost.
+    // If this host is a clone of a manager, the original is still at the old address.
     Stream<String> original = now.isManager() ? Stream.of(now.advertised()) : Stream.empty();
     List<String> asked = Stream.concat(managers().stream(), original).distinct().toList();
     return report.decide(Moved.to(moved), asked) instanceof AddressReport.Refused refused
@@ -189,7 +186,7 @@ final class AddressExchange implements AutoCloseable {
         : Optional.empty();
   }
 
-  /** Why the leader refuses this node's present addresses; empty if it does not. */
+  /** Why the leader refuses this node's current addresses; empty if it does not. */
   Optional<String> refusal() {
     return Optional.of(refusal).filter(message -> !message.isEmpty());
   }

@@ -17,30 +17,30 @@ import org.jspecify.annotations.Nullable;
 
 /** Reports a node's addresses to the leader. The methods block. */
 record AddressReport(ControlClient client) {
-  /** A manager at a former address does not refuse a connection, but stays silent. */
+  /** Needed because a manager's old address may drop connections instead of refusing them. */
   private static final Duration ANSWER = Duration.ofSeconds(6);
 
-  /** The leader takes that long to tell a session that has died from one that answers. */
+  /** How long the leader may need to find out whether a session is dead or alive. */
   private static final Duration DECISION = Duration.ofSeconds(20);
 
   private static final Duration PAUSE = Duration.ofSeconds(1);
 
-  /** What the managers say about a node's addresses. */
+  /** The managers' response about a node's addresses. */
   sealed interface Answer {}
 
-  /** The leader at this address has them. */
+  /** The leader, at the given address, already has the node's addresses. */
   record Recorded(String leader) implements Answer {}
 
-  /** The leader at this address has others, and would accept these. */
+  /** The leader, at the given address, has other addresses, and would accept the new ones. */
   record Outdated(String leader) implements Answer {}
 
-  /** Another host is this node; {@code isFinal} is false while that one may be dead. */
+  /** Another host has this node's identity; not final while that host may be dead. */
   record Refused(String message, boolean isFinal) implements Answer {}
 
-  /** No leader has answered; these managers are of releases that cannot be asked. */
+  /** No leader responded; {@code older} are the managers too old to support the check. */
   record Unanswered(List<String> older) implements Answer {}
 
-  /** Asks all these managers at once, and returns the answer of the one that leads. */
+  /** Queries all the managers in parallel, and returns the leader's response. */
   Answer check(Moved addresses, List<String> managers) throws InterruptedException {
     BlockingQueue<Answer> answers = new LinkedBlockingQueue<>();
     for (String manager : managers) {
@@ -83,7 +83,7 @@ record AddressReport(ControlClient client) {
     };
   }
 
-  /** Like {@link #check}, but waits for a limited time until a refusal is final or withdrawn. */
+  /** Like {@link #check}, but retries for a limited time while a refusal is not final. */
   Answer decide(Moved addresses, List<String> managers) throws InterruptedException {
     long deadline = System.nanoTime() + DECISION.toNanos();
     Answer answer = check(addresses, managers);
@@ -96,11 +96,7 @@ record AddressReport(ControlClient client) {
     return answer;
   }
 
-  /**
-   * Has the leader, which is one of these managers, record the addresses.
-   *
-   * @throws ControlException if it does not
-   */
+  /** Sends the addresses to the leader; throws {@link ControlException} if not recorded. */
   void send(Moved addresses, List<String> managers) throws InterruptedException {
     new LeaderRequests(client)
         .first(

@@ -7,15 +7,15 @@ import io.skep.node.AdvertiseAddress;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** Tells from a request to create or join a swarm where the node's addresses come from. */
+/** Derives from an init or join request how each of the node's addresses was chosen. */
 final class AddressSources {
   private AddressSources() {}
 
   /**
-   * The source of each address.
+   * Returns the source of each address.
    *
-   * @param advertised the IP address that the request gives; null if it gives none
-   * @param byDefault the daemon's option for that case
+   * @param advertised the IP address in the request; null if it has none
+   * @param byDefault the daemon's {@code --swarm-default-advertise-addr}
    */
   static Map<AddressUse, AddressSource> of(
       InterfaceNames names, @Nullable String advertised, @Nullable String byDefault)

@@ -37,10 +37,9 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Adds the node's own facts to the engine's description: its address for the traffic of containers,
- * and the issuer of its certificate. A root rotation only finishes when the descriptions of all
- * nodes show a certificate of the new root. Also shows the agent's use of images to {@link
- * NodeImages}.
+ * Wraps the engine to add this node's details to its description: the data path address, and the
+ * issuer of its certificate. A root rotation finishes only when all nodes describe a certificate of
+ * the new root. Also reports the agent's use of images to {@link NodeImages}.
  */
 final class CertifiedEngine implements Engine {
   private final Engine engine;
@@ -52,12 +51,6 @@ final class CertifiedEngine implements Engine {
   private volatile @Nullable EngineWatcher watcher;
   private volatile @Nullable List<Path> directories;
 
-  /**
-   * Wraps an engine.
-   *
-   * @param state has the addresses of the node
-   * @param networks connect the node to the others
-   */
   CertifiedEngine(
       Engine engine,
       Credentials credentials,
@@ -112,14 +105,12 @@ final class CertifiedEngine implements Engine {
         .toList();
   }
 
-  /**
-   * The engine's directories, without a call that could hang; none until it has described itself.
-   */
+  /** The engine's data directories, from a cache so as not to block; empty until described. */
   List<Path> knownDirectories() {
     return Objects.requireNonNullElse(directories, List.of());
   }
 
-  /** Tells users and the other nodes why this node is not connected to them. */
+  /** Adds a label with the reason, if this node's overlay networking has a problem. */
   private @Nullable EngineDescription labelled(@Nullable EngineDescription said) {
     Optional<String> trouble = networks.trouble();
     if (said == null || trouble.isEmpty()) {
@@ -265,7 +256,7 @@ final class CertifiedEngine implements Engine {
   @Override
   public void watch(EngineWatcher watcher) {
     this.watcher = watcher;
-    directories = null; // The engine may have been restarted with other ones.
+    directories = null; // The engine may have restarted with other directories.
     engine.watch(watcher);
   }
 }

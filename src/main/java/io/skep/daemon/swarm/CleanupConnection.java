@@ -37,7 +37,7 @@ import java.util.stream.Gatherers;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Connects this node's cleanup of images to the leader and to the log. */
+/** Connects image cleanup to the swarm: asks the leader what is needed, and logs removals. */
 public final class CleanupConnection implements CleanupSwarm {
   private static final Duration PATIENCE = Duration.ofSeconds(10);
 
@@ -46,7 +46,7 @@ public final class CleanupConnection implements CleanupSwarm {
   private final InstantSource clock;
   private final IdSource ids = new IdSource(new SecureRandom());
 
-  /** The manager that was asked last, which is the leader if the question had an answer. */
+  /** The last manager queried, which is the leader if it responded; it is tried first. */
   private volatile @Nullable InetSocketAddress asked;
 
   CleanupConnection(SwarmHost host, RequestLog records, InstantSource clock) {
@@ -55,7 +55,7 @@ public final class CleanupConnection implements CleanupSwarm {
     this.clock = clock;
   }
 
-  /** Starts the cleanup, if it is switched on. */
+  /** Starts the cleanup, if it is enabled. */
   public static Optional<ImageCleanup> start(
       DaemonOptions options, SwarmHost host, RequestLog records, InstantSource clock) {
     CleanupSettings settings = CleanupSettings.of(options.settings().all());
@@ -122,7 +122,7 @@ public final class CleanupConnection implements CleanupSwarm {
   public void record(PulledImage image, DiskUse disk, Runnable removal) {
     String id = ids.next();
     Instant now = clock.instant();
-    // Without its digest, as users search for it.
+    // Strip the digests, because users search by name.
     List<String> names = image.references().stream().map(ImageName::withoutDigest).toList();
     List<String> details =
         new ArrayList<>(

@@ -10,12 +10,12 @@ import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A snapshot of the daemon's relation to a swarm.
+ * A snapshot of the daemon's swarm membership.
  *
- * @param in the swarm this node is in
+ * @param in the running node; null if there is none
  * @param locked the swarm this node is in, if its keys are locked
  * @param joining the status of a join in progress
- * @param between the node's last state, while its role is being changed
+ * @param between the node's last state while it restarts, as for a role change
  */
 record DaemonState(
     @Nullable SwarmNode in,
@@ -33,9 +33,7 @@ record DaemonState(
     return in == null && between == null ? LocalNodeState.INACTIVE : LocalNodeState.ACTIVE;
   }
 
-  /**
-   * Throws an {@link ApiException} with Swarm's message if the node is in a swarm or joining one.
-   */
+  /** Throws an {@link ApiException} with Docker's message if in a swarm or joining one. */
   void requireOutside() {
     if (state() != LocalNodeState.INACTIVE) {
       throw new ApiException(503, LocalNodeStatus.INSIDE_WORDS);
@@ -65,7 +63,7 @@ record DaemonState(
         : LocalNodeStatus.of(between.nodeId(), between.advertiseAddress());
   }
 
-  /** Returns the defaults of the swarm, whose directory this is. */
+  /** Returns the format number of the release whose defaults the swarm uses. */
   int defaults(Path swarm) {
     if (in != null) {
       return in.active().map(it -> it.view().current().defaults()).orElseGet(in::defaults);

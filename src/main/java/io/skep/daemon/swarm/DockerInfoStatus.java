@@ -48,8 +48,8 @@ record DockerInfoStatus(
         manager == null || (!state.member() && !connectionError.isEmpty())
             ? connectionError
             : unread().or(this::waiting).orElse("");
-    // A missing address explains other errors, so it replaces them. Only the error that the
-    // manager has no data yet is kept and comes first.
+    // An address error replaces other errors, because it explains them. Only the error that the
+    // manager has no data yet is kept, and comes first.
     return addressError()
         .map(lost -> error.startsWith(LocalNodeStatus.UNREAD_WORDS) ? error + ": " + lost : lost)
         .orElse(error);

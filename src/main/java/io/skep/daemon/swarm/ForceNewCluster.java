@@ -44,19 +44,20 @@ import java.util.concurrent.CompletableFuture;
 final class ForceNewCluster {
   private ForceNewCluster() {}
 
-  /** Returns how to start a manager, which still runs, as the only one, with all data it has. */
+  /** Returns the action that restarts a running manager as the only one, with all its data. */
   static NodeStart.Opening of(SwarmNode manager, NodeDependencies around, Meta meta) {
     requireEvents(manager);
     SwarmState state = manager.state().as(NodeRole.MANAGER, true);
-    // Forcing also commits entries in whose place the other managers may have committed others.
+    // Remember the last committed event. Forcing also commits later entries, at whose indexes the
+    // other managers may have committed different ones.
     long committed = manager.requireManager().system().journal().log().lastIndex();
     return () -> open(state, manager.context().keys(), around, committed, meta);
   }
 
   /**
-   * A manager that is not in the Raft group yet must have read the events up to its promotion. A
-   * member with the Raft journal need not have read any, unless a fault keeps it from reading:
-   * after a crash, it applies its log only once there is a leader.
+   * Throws if this manager lacks the swarm's events. One that is not in the Raft group yet must
+   * have read them up to its promotion. A member with the Raft journal may have read none, unless a
+   * fault is the cause, because after a crash it applies its log only once there is a leader.
    */
   private static void requireEvents(SwarmNode manager) {
     ManagerSystem system = manager.requireManager().system();
@@ -95,6 +96,7 @@ final class ForceNewCluster {
     }
   }
 
+  /** Records that events after this index may differ from those in other copies of the log. */
   private static void startBranch(ManagerSystem system, long after, Meta meta) {
     Branch branch = new Branch(new IdSource(new SecureRandom()).next(), after, false);
     ManagerSystem.await(
@@ -105,7 +107,7 @@ final class ForceNewCluster {
         NodeStart.FOUNDING);
   }
 
-  /** The other managers may have moved a cluster volume without this one. */
+  /** Marks cluster volumes as possibly in use elsewhere; the lost managers may have moved them. */
   private static void doubtVolumes(ManagerSystem system, Meta meta) {
     SwarmView view = system.view().current();
     view.shared()
@@ -123,7 +125,7 @@ final class ForceNewCluster {
                     NodeStart.FOUNDING));
   }
 
-  /** This node is a manager from now on, also if its promotion or demotion was under way. */
+  /** Records this node as a manager, even if its promotion or demotion was in progress. */
   private static void recordMembership(SwarmState state, ManagerSystem system, Meta meta) {
     Node own = system.view().current().node(state.nodeId()).orElseThrow().value();
     List<NodeCommand> missing = new ArrayList<>();

@@ -11,8 +11,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Checks once whether containers on a new node can reach those on others, and warns in the log if
- * not. A closed port would else be noticed only when the first service needs it.
+ * Checks once whether containers on a new node can reach those on others, and logs a warning if
+ * not. Otherwise, a blocked port would be noticed only when the first service needs it.
  */
 final class JoinCheck {
   private static final Logger LOG = LoggerFactory.getLogger(JoinCheck.class);
@@ -23,7 +23,6 @@ final class JoinCheck {
 
   private JoinCheck() {}
 
-  /** Starts the check of a node that has just joined. */
   static void begin(SwarmNode node) {
     Thread.ofVirtual().name("join-check").start(() -> run(node));
   }

@@ -19,16 +19,14 @@ import java.util.concurrent.TimeoutException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Sends requests to the leader, which any manager can name. The methods block. */
+/** Sends requests to the leader by trying the managers in turn. The methods block. */
 record LeaderRequests(ControlClient client) {
   private static final Logger LOG = LoggerFactory.getLogger(LeaderRequests.class);
-
-  /** How long one manager may take to answer. */
   static final Duration ASKING = Duration.ofSeconds(30);
 
   private static final Duration PAUSE = Duration.ofMillis(250);
 
-  /** Sorts the addresses, starting with the leader's, if the managers know it. */
+  /** Returns the given and any other known manager addresses, the leader's first if known. */
   List<String> leadersFirst(List<String> managers) throws InterruptedException {
     Set<String> all = new LinkedHashSet<>();
     try {
@@ -52,20 +50,19 @@ record LeaderRequests(ControlClient client) {
     return new ArrayList<>(all);
   }
 
-  /** A request to one manager, by its control address. */
   interface ManagerRequest<T> {
     CompletionStage<T> ask(InetSocketAddress manager);
   }
 
   /**
-   * Returns the first answer that one of these managers gives.
+   * Sends the request to each manager in turn, and returns the first successful response.
    *
-   * @throws ControlException if none gives any, or one gives a reason that holds for all
+   * @throws ControlException if all fail, or one fails with an error that would apply to all
    */
   <T> T first(List<String> managers, ManagerRequest<T> question, Duration limit)
       throws InterruptedException {
     ControlException last = new ControlException(503, "no manager is known");
-    boolean heard = false; // a reason other than that a manager does not lead
+    boolean heard = false; // any error other than "not the leader"
     for (String manager : managers) {
       try {
         return question
@@ -81,7 +78,7 @@ record LeaderRequests(ControlClient client) {
         last = said.status() == ForwardedRequest.NOT_HERE && heard ? last : said;
         heard |= said.status() != ForwardedRequest.NOT_HERE;
         if (isFinal(last.status())) {
-          throw last; // from the leader; other managers cannot answer this
+          throw last; // from the leader, so other managers cannot help
         }
       } catch (TimeoutException e) {
         last = new ControlException(503, manager + ": no answer within " + limit);
@@ -90,12 +87,11 @@ record LeaderRequests(ControlClient client) {
     throw last;
   }
 
-  /** One round of asking all managers. */
   interface Attempt<T> {
     T make() throws InterruptedException;
   }
 
-  /** Repeats an attempt that finds no leader, for some time. */
+  /** Retries an attempt while it fails because there is no leader, until the timeout. */
   static <T> T duringElection(Attempt<T> attempt, Duration limit) throws InterruptedException {
     long end = System.nanoTime() + limit.toNanos();
     while (true) {

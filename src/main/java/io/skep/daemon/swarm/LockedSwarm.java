@@ -12,16 +12,12 @@ import java.util.Optional;
 
 /** A swarm whose key store is locked until an operator provides the unlock key. */
 record LockedSwarm(SwarmState state, Path folder) {
-  /** The status for {@code docker info}. */
   LocalNodeStatus localStatus() {
     return new LocalNodeStatus(
         Optional.empty(), state.advertiseAddress(), LocalNodeStatus.LOCKED_WORDS, List.of());
   }
 
-  /**
-   * Unlocks the keys. Throws an {@link ApiException} with Docker's message if the unlock key is
-   * wrong.
-   */
+  /** Throws an {@link ApiException} with Docker's message if the key is wrong. */
   NodeKeys open(UnlockKey key) {
     try {
       return NodeKeys.unlock(folder, key);

@@ -8,7 +8,7 @@ import java.lang.management.ManagementFactory;
 final class ManagerPreload {
   private ManagerPreload() {}
 
-  /** Begins in the background, in the order in which the manager's start needs them. */
+  /** Initializes them in the background, in the order in which a starting manager needs them. */
   static void begin() {
     Thread.ofPlatform()
         .daemon()

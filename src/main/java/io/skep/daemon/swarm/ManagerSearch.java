@@ -16,14 +16,14 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
 /**
- * Finds the other managers while this one has no leader, in case they have new addresses. Each call
- * tells the other manager this one's address, and returns those that it has been told, so it is
- * enough that every manager knows the same one.
+ * Finds the other managers while this one has no leader, in case their addresses have changed. Each
+ * request announces this manager's address, and the response lists the addresses announced by
+ * others, so one manager that is known to all is enough.
  */
 final class ManagerSearch {
   private static final Duration ANSWER = Duration.ofSeconds(5);
 
-  /** The limit of the addresses that are tried on the word of other managers. */
+  /** The maximum number of addresses to try that were learned from other managers. */
   private static final int MOST_OTHERS = 32;
 
   private final ControlClient client;
@@ -37,7 +37,7 @@ final class ManagerSearch {
     this.hints = hints;
   }
 
-  /** Calls these control addresses, and redirects Raft to the managers that answer. Blocks. */
+  /** Queries the given addresses, and redirects Raft to the managers that respond. Blocks. */
   void run(SwarmState self, List<String> known) {
     List<Found> found =
         Stream.concat(known.stream(), others.stream())
@@ -57,8 +57,8 @@ final class ManagerSearch {
   }
 
   /**
-   * One answer for each other member that has answered. The one from the address that the group has
-   * wins, because a second host with the same identity is a copy of that manager.
+   * Picks one response for each other member. A response from the address known to the Raft group
+   * wins, because a second host with the same identity is a clone.
    */
   static List<Found> choose(List<Managers.Manager> members, NodeId self, List<Found> answers) {
     return members.stream()

@@ -23,8 +23,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The addresses of a running node: watches that the host has them, and stores new ones. The node
- * must be restarted to use those.
+ * Watches that the host still has the addresses of the running node, and stores new ones when they
+ * change. The node must be restarted to use new addresses.
  */
 final class NodeAddress implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(NodeAddress.class);
@@ -33,7 +33,7 @@ final class NodeAddress implements AutoCloseable {
   private final OwnAddress own;
   private final SwarmStateFile file;
 
-  /** Whether an address was missing when the ports were opened, so that they are elsewhere. */
+  /** Whether the ports were opened while an address was missing, and so are bound elsewhere. */
   private final boolean openedElsewhere;
 
   private volatile @Nullable AddressExchange exchange;
@@ -60,9 +60,9 @@ final class NodeAddress implements AutoCloseable {
   }
 
   /**
-   * Starts to watch the host.
+   * Starts to watch the host's addresses.
    *
-   * @param restart gets the state with which the node should be restarted, until it is closed
+   * @param restart receives the state to restart the node with; called repeatedly until closed
    */
   void watch(Consumer<SwarmState> restart) {
     watch = Thread.ofVirtual().name("address-watch").start(() -> keepWatching(restart));
@@ -97,7 +97,10 @@ final class NodeAddress implements AutoCloseable {
     }
   }
 
-  /** A manager asks before it moves, because a copy of the only one would accept its own report. */
+  /**
+   * Whether to adopt new addresses. A manager that may be a clone asks the leader first, because a
+   * clone of the only manager would accept its own report.
+   */
   private boolean mayFollow(SwarmState next) throws InterruptedException {
     followRefusal =
         next.isManager() && mayBeCopy(file.now()) ? exchange().refusalOf(next) : Optional.empty();
@@ -115,8 +118,9 @@ final class NodeAddress implements AutoCloseable {
   }
 
   /**
-   * The address from which this host reaches a manager. A route alone is not enough: while a VPN is
-   * down, the default route leads to every address. The only manager has none to call.
+   * Returns the local address from which this host reaches a manager. Connects to find out, because
+   * while a VPN is down the default route leads to every address. A sole manager has nobody to
+   * connect to, and uses the route.
    */
   private Optional<InetAddress> routed(SwarmState now) {
     return now.isManager() && !exchange().hasOtherManagers()
@@ -133,7 +137,7 @@ final class NodeAddress implements AutoCloseable {
     }
   }
 
-  /** Stores the addresses that {@link #watch} has found; returns whether that was possible. */
+  /** Stores the addresses that {@link #watch} has found; returns whether that succeeded. */
   boolean follow(SwarmState found) {
     try {
       store(found);
@@ -148,10 +152,10 @@ final class NodeAddress implements AutoCloseable {
   }
 
   /**
-   * Stores what an operator has given; blocks.
+   * Stores the addresses that an operator has given; blocks.
    *
    * @return whether the node's addresses have changed
-   * @throws ApiException if another host is this node
+   * @throws ApiException if another host has this node's identity
    */
   boolean move(NodeMove request)
       throws IOException, AdvertiseAddress.Unusable, InterruptedException {
@@ -172,7 +176,7 @@ final class NodeAddress implements AutoCloseable {
     return changed;
   }
 
-  /** A host that has its address and its leader is the original, and need not ask. */
+  /** Whether this host may be a clone of the node. One that has its address and leader is not. */
   private boolean mayBeCopy(SwarmState now) {
     return own.missing(now).contains(AddressUse.ADVERTISED)
         || refusal().isPresent()
@@ -195,7 +199,7 @@ final class NodeAddress implements AutoCloseable {
     return true;
   }
 
-  /** Why other nodes cannot reach this one, with a remedy; empty if the addresses are in order. */
+  /** Why other nodes cannot reach this one, with a remedy; empty if the addresses are fine. */
   Optional<String> trouble() {
     return own.trouble(file.now());
   }
@@ -207,7 +211,7 @@ final class NodeAddress implements AutoCloseable {
         .or(() -> followRefusal.filter(_ -> trouble().isPresent()));
   }
 
-  /** Whether this is one of several managers, has no leader, and has moved or must move. */
+  /** Whether this is one of several managers, has no leader, and has a new or lost address. */
   boolean isManagerCutOff() {
     AddressExchange running = exchange;
     return running != null

@@ -29,12 +29,10 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Asks the managers for places in the swarm's networks for containers of this node. */
+/** Attaches this node's non-task containers to swarm networks, by requests to the leader. */
 final class NodeAttachments implements ContainerAttachments, ContainerNetworks.PlainContainers {
   private static final Logger LOG = LoggerFactory.getLogger(NodeAttachments.class);
   private static final Executor THREADS = task -> Thread.ofVirtual().name("attachment").start(task);
-
-  /** How long a new container waits for a new leader. */
   private static final Duration ELECTION = Duration.ofSeconds(10);
 
   private final LeaderRequests requests;
@@ -130,7 +128,7 @@ final class NodeAttachments implements ContainerAttachments, ContainerNetworks.P
         .thenAccept(done -> {});
   }
 
-  /** If the engine does not answer, the start itself tells the client. */
+  /** Ignores temporary engine errors, because the start itself then reports them to the client. */
   private void beforeStart(String container) {
     try {
       networks.beforeStart(container);
@@ -142,7 +140,7 @@ final class NodeAttachments implements ContainerAttachments, ContainerNetworks.P
     }
   }
 
-  /** The change has been made, so a client must not take it for failed. */
+  /** Only logs a failure, because the container's networks have already been changed. */
   private void settle(String container) {
     try {
       networks.settle();

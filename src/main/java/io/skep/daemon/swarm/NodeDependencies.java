@@ -14,10 +14,11 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The parts of the daemon that a {@link SwarmNode} uses, and that outlast it.
+ * The components of the daemon that a {@link SwarmNode} uses, and that outlive it.
  *
  * @param folder the swarm's data directory
- * @param renewed gets the role in this node's certificate after each renewal
+ * @param outside the daemon's services for the leader's control loops
+ * @param renewed receives the role in this node's certificate after each renewal
  */
 record NodeDependencies(
     DaemonOptions options,
@@ -31,7 +32,7 @@ record NodeDependencies(
     BackupWatch backups,
     Consumer<NodeRole> renewed) {
 
-  /** Returns where {@code skep migrate} keeps this host's way back to Docker Swarm. */
+  /** The directory in which {@code skep migrate} keeps its data for a return to Docker Swarm. */
   Path migration() {
     return folder.resolveSibling("migration");
   }

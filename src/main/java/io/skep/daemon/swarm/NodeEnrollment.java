@@ -47,10 +47,7 @@ final class NodeEnrollment {
     this.advertise = advertise;
   }
 
-  /**
-   * Determines the address to advertise: the given one, else the one from which this machine
-   * reaches the first manager.
-   */
+  /** Advertises the given address, or else the local one that leads to the first manager. */
   static NodeEnrollment of(SwarmJoin request, @Nullable String defaultAdvertise)
       throws AdvertiseAddress.Unusable {
     AdvertiseAddress.HostPort listen =
@@ -93,10 +90,7 @@ final class NodeEnrollment {
     return request.managers();
   }
 
-  /**
-   * The data to send with the join request. Includes the engine's description if the engine
-   * responds.
-   */
+  /** The data for the join request, with the engine's description if the engine responds. */
   Applicant applicant(io.skep.agent.engine.Engine engine) {
     NodeDescription description;
     try {
@@ -112,10 +106,7 @@ final class NodeEnrollment {
         description);
   }
 
-  /**
-   * Stores the credentials and the state. From then on this machine is a node of the swarm, even
-   * after a crash.
-   */
+  /** Stores the node's credentials and addresses, and returns its initial state. */
   SwarmState keep(JoinedNode joinedNode, Path folder) throws IOException {
     Files.createDirectories(folder);
     new OwnAddress(folder).choose(sources);

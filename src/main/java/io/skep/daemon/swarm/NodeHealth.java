@@ -21,7 +21,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 
-/** Answers what {@code skep health} and {@code skep doctor} ask about a running node. */
+/** The state of a running node, as {@code skep health} and {@code skep doctor} read it. */
 record NodeHealth(
     SwarmNode node,
     NodeDependencies daemon,

@@ -12,7 +12,8 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /**
- * Checks the host for the agent, and keeps why that refuses its leader, for {@code docker info}.
+ * Gives the agent the host's load and conditions (faults such as a full disk). Also remembers why
+ * the agent rejects its leader, if it does, for {@code docker info}.
  */
 final class NodeHostCheck implements HostCheck {
   private final Supplier<List<NodeCondition>> conditions;

@@ -18,20 +18,16 @@ import java.time.Duration;
 
 /** The ways in which a {@link SwarmNode} starts, and what each writes to the disk first. */
 final class NodeStart {
-  /** The time limit for becoming the leader of a new swarm and storing its first objects. */
+  /** The timeout for becoming the leader of a new swarm and storing its first objects. */
   static final Duration FOUNDING = Duration.ofSeconds(60);
 
-  /** Starts a node in one of these ways. */
   interface Opening {
     SwarmNode open() throws IOException;
   }
 
   private NodeStart() {}
 
-  /**
-   * Starts a node from its stored state. On managers, waits a limited time until there is a leader
-   * and the view is up to date.
-   */
+  /** Starts a node from its stored state. A manager waits a limited time to catch up. */
   static SwarmNode restore(SwarmState stored, NodeKeys nodeKeys, NodeDependencies daemon) {
     SwarmState state = stored.isManager() && !stored.member() ? joining(stored, daemon) : stored;
     SwarmNode swarmNode =
@@ -48,7 +44,10 @@ final class NodeStart {
     return swarmNode;
   }
 
-  /** Nothing has held a worker's Raft port, and the group learns it only when the node joins. */
+  /**
+   * Picks another Raft port if the stored one is taken. A worker does not hold that port, and the
+   * Raft group learns it only when the node joins.
+   */
   private static SwarmState joining(SwarmState stored, NodeDependencies daemon) {
     try {
       SwarmState state = ListenPorts.withFreeRaftPort(stored);
@@ -61,10 +60,7 @@ final class NodeStart {
     }
   }
 
-  /**
-   * Starts a node in a new role. Writes the state first, and deletes the data that the new role
-   * does not need, such as the journal.
-   */
+  /** Starts a node in a new role, after deleting the data that the role does not need. */
   static SwarmNode inRole(SwarmState state, NodeKeys nodeKeys, NodeDependencies daemon)
       throws IOException {
     if (!state.member()) {

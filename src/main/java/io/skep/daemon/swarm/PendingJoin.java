@@ -25,10 +25,10 @@ import org.jspecify.annotations.Nullable;
 
 /** A join in progress, until a manager admits or refuses this machine. */
 final class PendingJoin {
-  /** How long the client waits for a manager's answer. The attempt continues in the background. */
+  /** How long the client waits for a manager's response; the join continues after that. */
   static final Duration CLIENTS_WAIT = Duration.ofSeconds(20);
 
-  /** The client of an admitted node waits this much longer, as a busy host starts slowly. */
+  /** How much longer the client of an admitted node waits, because a busy host starts slowly. */
   private static final Duration STARTING = Duration.ofSeconds(70);
 
   private static final Duration POLL = Duration.ofMillis(5);
@@ -78,12 +78,7 @@ final class PendingJoin {
     return isAdmitted;
   }
 
-  /**
-   * Starts the attempt.
-   *
-   * @param let gets the managers' response
-   * @param refused is called before the client gets the error
-   */
+  /** Starts the attempt. {@code onRefused} runs before the client gets the error. */
   void start(Consumer<JoinedNode> let, Runnable refused) {
     JoinClient joinClient = new JoinClient(system, options.settings().control());
     JoinClient.Attempt<JoinedNode> begun =
@@ -120,8 +115,8 @@ final class PendingJoin {
   /**
    * Completes the client's request when the swarm has registered the node.
    *
-   * @param leave leaves the swarm again, then runs its argument. Used for a new manager that the
-   *     others cannot reach, if that is found out while the client is still waiting
+   * @param leave leaves the swarm again, then runs its argument; called if the other managers turn
+   *     out to be unable to reach this new manager while the client is still waiting
    */
   void await(SwarmNode made, Consumer<Runnable> leave) {
     long deadline = System.nanoTime() + STARTING.toNanos();
@@ -168,7 +163,6 @@ final class PendingJoin {
             .toList());
   }
 
-  /** Stores the new credentials and starts the node. */
   SwarmNode settle(JoinedNode joinedNode, NodeDependencies around) throws IOException {
     if (NodeRole.MANAGER.is(joinedNode.grant().role())) {
       ManagerPreload.begin();

@@ -39,18 +39,15 @@ final class RaftGroupJoin {
   private final ControlClient client;
   private final LeaderRequests requests;
 
-  /** Creates a client. Its credentials must be a manager's. */
+  /** The client must have a manager's credentials. */
   RaftGroupJoin(ControlClient client) {
     this.client = client;
     this.requests = new LeaderRequests(client);
   }
 
   /**
-   * Fetches and stores the keys shared by all managers. Only the leader sends them, so this waits
-   * for one.
-   *
-   * @param managers control addresses
-   * @throws ControlException if no manager sends them in time
+   * Fetches and stores the keys shared by all managers. Only the leader sends them, so this method
+   * waits for a leader, and throws {@link ControlException} if there is none in time.
    */
   static void fetchKeys(
       ActorSystem<?> system,
@@ -83,12 +80,7 @@ final class RaftGroupJoin {
     }
   }
 
-  /**
-   * Asks the leader to add this manager to the Raft group.
-   *
-   * @param managers control addresses of some managers
-   * @throws ControlException if no manager does so
-   */
+  /** Asks the leader to add this manager; throws {@link ControlException} if that fails. */
   void enter(SwarmState state, List<String> managers) throws InterruptedException {
     Ready ready =
         new Ready(
@@ -104,12 +96,9 @@ final class RaftGroupJoin {
   }
 
   /**
-   * Repeats {@link #enter} until it succeeds.
+   * Retries {@link #enter} in the background until it succeeds.
    *
-   * @param state returns this node's current state
    * @param unfit why this manager may not join the group yet; empty if it may
-   * @param refused gets the error of each failed attempt
-   * @param taken is called after success
    * @return the thread that runs the attempts; interrupt it to stop
    */
   Thread enterInTime(
@@ -141,10 +130,8 @@ final class RaftGroupJoin {
   }
 
   /**
-   * Polls the managers until this node should have this role.
+   * Polls the managers in the background until they assign this node the given role.
    *
-   * @param state returns this node's current state
-   * @param wanted is called then
    * @return the polling thread; interrupt it to stop
    */
   Thread awaitRole(Supplier<SwarmState> state, NodeRole role, Runnable wanted) {

@@ -17,13 +17,13 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
-/** Sends this node's records to the leader. Used by one thread at a time. */
+/** Sends this node's audit records of API requests to the leader. Not thread-safe. */
 public final class RecordsToLeader implements RecordDelivery {
   private static final Duration PATIENCE = Duration.ofSeconds(10);
 
   private final SwarmHost host;
 
-  /** The manager that took the last records, which is asked first. */
+  /** The manager that accepted the last records, which is tried first. */
   private String leader = "";
 
   public RecordsToLeader(SwarmHost host) {

@@ -20,8 +20,8 @@ import org.apache.pekko.actor.typed.ActorSystem;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Follows promotions and demotions of this node: adds a new manager to the Raft group, and says
- * when and with which state the node must start again.
+ * Handles promotions and demotions of this node: adds a new manager to the Raft group, and
+ * determines when and with which state the node must restart.
  */
 final class RoleChange implements AutoCloseable {
   private final NodeContext context;
@@ -62,7 +62,7 @@ final class RoleChange implements AutoCloseable {
     var _ = self.removed().thenRun(() -> awaitPromotion(rejoin));
   }
 
-  /** Whether its own Raft log does not name it, as after a crash during its demotion. */
+  /** Whether this manager's Raft log omits it, as after a crash during its demotion. */
   private boolean isLeftOut(SwarmManager self) {
     var members = self.system().managers().members();
     String id = stateFile.now().nodeId().value();
@@ -70,8 +70,8 @@ final class RoleChange implements AutoCloseable {
   }
 
   /**
-   * A manager that is promoted again before it has got a worker's certificate must rejoin the group
-   * by itself, because its certificate never changes.
+   * After removal from the group, waits for a new promotion. If that comes before the node has
+   * received a worker's certificate, no certificate change would trigger the rejoin.
    */
   private synchronized void awaitPromotion(Runnable rejoin) {
     if (!closed) {
@@ -86,10 +86,7 @@ final class RoleChange implements AutoCloseable {
     }
   }
 
-  /**
-   * Whether the node must be restarted, because its role has changed or it must join the Raft group
-   * again.
-   */
+  /** Whether the node must restart, for a new role or to rejoin the Raft group. */
   boolean needsRestart() {
     return mustRejoin || context.credentials().identity().role() != stateFile.now().role();
   }
@@ -115,7 +112,7 @@ final class RoleChange implements AutoCloseable {
     return stateFile.now().as(role, false).knowing(stateFile.now().managersWith(seenManagers()));
   }
 
-  /** The worker goes on running its tasks until the port is free. */
+  /** Throws if the control port is in use; the node then keeps running as a worker. */
   private void requireControlPort() throws IOException {
     try {
       ListenPorts.requireControlPort(stateFile.now());
@@ -134,10 +131,7 @@ final class RoleChange implements AutoCloseable {
         .toList();
   }
 
-  /**
-   * Why the other managers cannot reach this new manager at its advertised address; empty if they
-   * can.
-   */
+  /** Why the other managers cannot reach this new manager's address; empty if they can. */
   Optional<String> unreached() {
     return Optional.ofNullable(refusal)
         .filter(last -> last.status() == ManagerPromotion.NOT_REACHED)

@@ -9,13 +9,13 @@ import java.net.Socket;
 import java.net.SocketException;
 import java.util.Optional;
 
-/** Finds the address from which this host calls another. The methods block. */
+/** Finds the local address from which this host connects to another. The methods block. */
 final class SourceAddress {
   private static final int CONNECT_MILLIS = 2_000;
 
   private SourceAddress() {}
 
-  /** By the routing table alone; sends no packet. */
+  /** Looks the address up in the routing table; sends no packet. */
   static InetAddress towards(String host, int port) throws SocketException {
     try (DatagramSocket socket = new DatagramSocket()) {
       socket.connect(new InetSocketAddress(host, port));
@@ -32,7 +32,7 @@ final class SourceAddress {
     }
   }
 
-  /** By a TCP connection; empty if none can be opened. */
+  /** Finds the address by opening a TCP connection; empty if that fails. */
   static Optional<InetAddress> connectedTo(InetSocketAddress to) {
     try (Socket socket = new Socket(Proxy.NO_PROXY)) {
       socket.connect(new InetSocketAddress(to.getHostString(), to.getPort()), CONNECT_MILLIS);

@@ -47,10 +47,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/**
- * Stores the first objects of a new swarm: the swarm itself, its first node and the default
- * networks.
- */
+/** Stores the first objects of a new swarm: the swarm, its first node and the default networks. */
 public final class SwarmBootstrap {
   private static final Logger LOG = LoggerFactory.getLogger(SwarmBootstrap.class);
 
@@ -61,7 +58,7 @@ public final class SwarmBootstrap {
   private final Meta meta;
   private final IdSource ids = new IdSource(new SecureRandom());
 
-  /** Creates certificates, tokens and the node's description. Asks the engine, so it may block. */
+  /** Creates certificates, tokens and the node's description. May block on the engine. */
   SwarmBootstrap(SwarmInit request, SwarmState state, NodeKeys nodeKeys, Engine engine, Meta meta) {
     SecureRandom random = new SecureRandom();
     SwarmIdentity identity =
@@ -129,7 +126,6 @@ public final class SwarmBootstrap {
         request.dataPathHost());
   }
 
-  /** The error response for a swarm that could not be created. */
   static ApiException refusal(Exception why) {
     return switch (why) {
       case AdvertiseAddress.Unusable bad -> new ApiException(400, String.valueOf(bad.getMessage()));
@@ -160,7 +156,6 @@ public final class SwarmBootstrap {
         .thenCompose(done -> networks(commands));
   }
 
-  /** Creates the networks that every swarm has. */
   private CompletionStage<Void> networks(Commands commands) {
     CompletionStage<Void> made = CompletableFuture.completedFuture(null);
     for (NetworkSpec spec : NetworkSpec.initial()) {

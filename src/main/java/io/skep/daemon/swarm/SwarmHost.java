@@ -47,10 +47,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Manages this daemon's membership in a swarm: restores it at the start, and creates, joins and
- * leaves swarms and changes the node's role.
- *
- * <p>These operations run one at a time.
+ * Manages this daemon's swarm membership: restores it at start-up, creates, joins and leaves
+ * swarms, and changes the node's role. These operations run one at a time.
  */
 public final class SwarmHost implements SwarmLifecycle, AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(SwarmHost.class);
@@ -108,27 +106,27 @@ public final class SwarmHost implements SwarmLifecycle, AutoCloseable {
     api = forwarded;
   }
 
-  /** Sets what serves the API to tasks. Must be called before {@link #restore}. */
+  /** Sets the provider of the tasks' API sockets. Must be called before {@link #restore}. */
   public void serveTasksBy(ApiSockets served) {
     sockets = served;
   }
 
-  /** Sets what the leader's duties use. Must be called before {@link #restore}. */
+  /** Sets the dependencies of the leader's control loops. Call before {@link #restore}. */
   public void leadWith(Duties.Outside daemon) {
     outside = daemon;
   }
 
-  /** Those of one-off tasks, for the terms in which this node leads. */
+  /** The leases that show the leader whether the client of a {@code skep run} task is alive. */
   public Leases leases() {
     return outside.leases();
   }
 
-  /** Sets what is done each time that this node starts as a manager. */
+  /** Sets a callback that runs each time this node starts as a manager. */
   public void onManaging(Consumer<SwarmManager> started) {
     managing = started;
   }
 
-  /** Sets what runs each time that the node starts in a swarm, in any role. */
+  /** Sets a callback that runs each time this node starts in a swarm, in any role. */
   public void onEntering(Runnable started) {
     entering = started;
   }
@@ -137,7 +135,7 @@ public final class SwarmHost implements SwarmLifecycle, AutoCloseable {
     return images;
   }
 
-  /** The logins with which this node asks registries. */
+  /** This node's registry credentials. */
   public NodeLogins logins() {
     return logins;
   }
@@ -205,12 +203,12 @@ public final class SwarmHost implements SwarmLifecycle, AutoCloseable {
     return settled.minimalCompletionStage();
   }
 
-  /** The swarm this node is in. */
+  /** The running node; empty outside a swarm, and while it is locked or restarting. */
   public Optional<SwarmNode> membership() {
     return Optional.ofNullable(swarmNode);
   }
 
-  /** Whether this node is in no swarm, and has not begun to create or join one. */
+  /** Whether this node is in no swarm and is not joining one, and has not tried to create one. */
   public boolean isUntouched() {
     return !hasFounded && state() == LocalNodeState.INACTIVE;
   }
@@ -220,7 +218,7 @@ public final class SwarmHost implements SwarmLifecycle, AutoCloseable {
     return membership().map(SwarmNode::examined);
   }
 
-  /** The id of this node while it is in a swarm, even if that is locked. */
+  /** This node's ID while it is in a swarm, even a locked one. */
   public Optional<NodeId> member() {
     return Optional.ofNullable(place().kept()).map(SwarmState::nodeId);
   }
@@ -231,9 +229,8 @@ public final class SwarmHost implements SwarmLifecycle, AutoCloseable {
   }
 
   /**
-   * The current state. {@code changing} is read before {@code swarmNode}, and again after it,
-   * because the node would otherwise seem to be outside of a swarm when a role change starts or
-   * ends at the same time.
+   * Reads {@code changing} both before and after {@code swarmNode}, because the node would
+   * otherwise seem to be in no swarm if a restart begins or ends concurrently.
    */
   private DaemonState place() {
     SwarmState before = changing;
@@ -260,9 +257,7 @@ public final class SwarmHost implements SwarmLifecycle, AutoCloseable {
         .orElseGet(SwarmLifecycle.super::makeRoom);
   }
 
-  /**
-   * Returns the recorded volumes of this host. They are read from the disk while no node is open.
-   */
+  /** This host's recorded volumes; read from disk while no node is running. */
   public NodeData data() {
     return membership()
         .map(SwarmNode::data)
@@ -334,10 +329,7 @@ public final class SwarmHost implements SwarmLifecycle, AutoCloseable {
     return state.nodeId();
   }
 
-  /**
-   * Closes the running node and starts it again in another way. Meanwhile the node still counts as
-   * a member of the swarm.
-   */
+  /** Replaces the running node. It still counts as a swarm member in the meantime. */
   private void replace(SwarmNode old, NodeStart.Opening next) throws IOException {
     changing = old.state();
     swarmNode = null;
@@ -357,7 +349,7 @@ public final class SwarmHost implements SwarmLifecycle, AutoCloseable {
     CompletableFuture.delayedExecutor(1, TimeUnit.SECONDS).execute(() -> later(change));
   }
 
-  /** Retries to start the node after a failure, for example because its port was in use. */
+  /** Retries starting the node after a failure, such as a port in use. */
   private void comeBack(NodeKeys nodeKeys) {
     try {
       if (changing != null) {
@@ -370,7 +362,7 @@ public final class SwarmHost implements SwarmLifecycle, AutoCloseable {
     }
   }
 
-  /** Restarts the node at the addresses that its host has now. */
+  /** Restarts the node with its host's new addresses. */
   private void follow(SwarmNode in, SwarmState found) {
     try {
       if (in == swarmNode && in.address().follow(found)) {

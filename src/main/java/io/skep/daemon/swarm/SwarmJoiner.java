@@ -63,7 +63,7 @@ final class SwarmJoiner {
     return joining == null ? null : joining.localStatus();
   }
 
-  /** Whether a manager has admitted this node, which is starting now. */
+  /** Whether a manager has admitted this node, which is still starting. */
   boolean isAdmitted() {
     return Optional.ofNullable(pending).filter(PendingJoin::isAdmitted).isPresent();
   }
@@ -82,7 +82,7 @@ final class SwarmJoiner {
     return joining != null;
   }
 
-  /** Starts to join. {@code done} completes when this node is ready, or fails if it was refused. */
+  /** Starts a join. {@code done} completes when the node is ready, or fails on a refusal. */
   void begin(SwarmJoin request, CompletableFuture<Void> done) {
     try {
       door.requireOutside().run();
@@ -103,8 +103,8 @@ final class SwarmJoiner {
   }
 
   /**
-   * Replaces the invalid certificate of a node that is in the swarm; blocks. Unlike a join, it does
-   * not go on in the background, as the node would then show neither progress nor a refusal.
+   * Replaces the invalid certificate of a swarm member; blocks. Unlike a join, it does not continue
+   * in the background, because the node could show neither progress nor a refusal.
    */
   void rejoin(SwarmJoin request, SwarmNode node) {
     List<String> managers =

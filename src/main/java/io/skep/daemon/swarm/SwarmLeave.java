@@ -34,13 +34,11 @@ import org.slf4j.LoggerFactory;
 
 /** Makes a node leave its swarm and removes all of the swarm's containers on it. */
 final class SwarmLeave {
-  /** The time limit for removing the containers. */
   private static final Duration LIMIT = Duration.ofMinutes(2);
 
-  /** After this time, the removal goes on only if the engine runs. */
+  /** After this delay, the removal is aborted if the engine does not respond. */
   private static final long CHECK_SECONDS = 5;
 
-  /** How long to wait until the agent has announced that it stops. */
   private static final Duration STOPPING = Duration.ofSeconds(1);
 
   private static final Logger LOG = LoggerFactory.getLogger(SwarmLeave.class);
@@ -50,7 +48,7 @@ final class SwarmLeave {
   /**
    * Makes the agent stop and remove all of its tasks; returns when they are gone.
    *
-   * @param checkEngine throws if it is no use to wait any longer
+   * @param checkEngine throws if waiting any longer is pointless
    * @throws StartupException if some could not be removed
    */
   private static void removeContainers(
@@ -73,8 +71,8 @@ final class SwarmLeave {
   }
 
   /**
-   * Makes the agent announce to the managers that this daemon stops temporarily. This may fail; the
-   * managers then still see that the host is reachable.
+   * Has the agent tell the managers that this daemon is stopping temporarily. Best effort: the
+   * managers can still see that the host is reachable.
    */
   static void sayStopping(ActorRef<AgentMessage> agent, ActorSystem<?> actors) {
     try {
@@ -86,11 +84,7 @@ final class SwarmLeave {
     }
   }
 
-  /**
-   * Leaves the swarm and moves its data directory aside.
-   *
-   * @param in the running node; null if the swarm is locked
-   */
+  /** Leaves the swarm and moves its data directory aside. The node is null if not running. */
   static void leave(
       SwarmState state, @Nullable SwarmNode in, DataDirectory data, NodeDependencies around) {
     try {
@@ -119,7 +113,7 @@ final class SwarmLeave {
     return left.isPresent();
   }
 
-  /** Like {@link #resume}, for a client that wants this node in another swarm. */
+  /** Like {@link #resume}, but fails with a 503 for the client of an init or join. */
   static void requireFinished(DataDirectory data, NodeDependencies around) {
     try {
       if (SwarmState.readLeft(data.swarm()).isPresent()) {
@@ -132,7 +126,7 @@ final class SwarmLeave {
     }
   }
 
-  /** Removes the containers when the node is not running. Only starts its agent. */
+  /** Removes the containers of a node that is not running, by starting only its agent. */
   private static void finish(SwarmState state, NodeDependencies around) {
     Settings settings = around.options().settings();
     try (ContainerNetworks networks =
@@ -160,7 +154,7 @@ final class SwarmLeave {
                   around.folder().resolve("agent"),
                   around.migration(),
                   around.clock()));
-      // At the start of a host, the engine may come later.
+      // No engine check, because at boot the engine may start later than the daemon.
       removeContainers(agent, node.actors(), () -> {});
     }
   }

@@ -44,8 +44,8 @@ import org.apache.pekko.actor.typed.ActorRef;
 import org.jspecify.annotations.Nullable;
 
 /**
- * This node as a member of a swarm: starts and stops its agent, its connections and, on managers,
- * the manager part. {@link NodeStart} has the ways to make one.
+ * This node as a member of a swarm. Starts and stops its agent, its connections and, on a manager,
+ * the {@link SwarmManager}. Instances are created by {@link NodeStart}.
  */
 public final class SwarmNode implements AutoCloseable {
 
@@ -68,7 +68,7 @@ public final class SwarmNode implements AutoCloseable {
   private volatile boolean closed;
   private final NodeAddress address;
 
-  /** Opens the parts of a node; {@link #begin} connects it to the swarm. */
+  /** Creates the node's components; {@link #begin} connects it to the swarm. */
   SwarmNode(SwarmState state, NodeKeys nodeKeys, NodeDependencies daemon, GroupConfig.Start start) {
     StoredFormat format = new StoredFormat(daemon.folder());
     this.daemon = daemon;
@@ -170,9 +170,7 @@ public final class SwarmNode implements AutoCloseable {
     return stateFile.now();
   }
 
-  /**
-   * Whether the managers have registered this node; on managers, also whether its view includes it.
-   */
+  /** Whether the managers have registered this node and, on a manager, its view shows that. */
   boolean isReady() {
     return manager == null
         ? links.heard().leader() != null
@@ -208,7 +206,6 @@ public final class SwarmNode implements AutoCloseable {
     return networks.repairs();
   }
 
-  /** Connects containers that belong to no task to the swarm's networks. */
   NodeData data() {
     return data;
   }
@@ -225,7 +222,7 @@ public final class SwarmNode implements AutoCloseable {
     return new NodeHealth(this, daemon, certified, volumes, networks, links);
   }
 
-  /** There are none until {@link #begin}, as the agent starts while this node is constructed. */
+  /** Empty until {@link #begin}, because the agent already runs during construction. */
   private List<NodeCondition> hostConditions() {
     return founded.isDone() ? HostConditions.of(examined(), daemon.clock().instant()) : List.of();
   }
@@ -238,7 +235,6 @@ public final class SwarmNode implements AutoCloseable {
     return node;
   }
 
-  /** The manager part; empty on workers. */
   public Optional<SwarmManager> manager() {
     return Optional.ofNullable(manager);
   }
@@ -247,15 +243,11 @@ public final class SwarmNode implements AutoCloseable {
     return manager().orElseThrow(() -> new IllegalStateException("this node is a worker"));
   }
 
-  /**
-   * The swarm's data and commands for the API; empty on workers and until a new manager has read
-   * them.
-   */
+  /** The swarm's data and commands for the API; empty on workers and until loaded. */
   Optional<ActiveSwarm> active() {
     return manager().filter(self -> self.system().knowsItsSwarm()).map(SwarmManager::active);
   }
 
-  /** The status for {@code docker info}. */
   LocalNodeStatus localStatus() {
     String connection = hostCheck.refusal().orElseGet(links::trouble);
     return new DockerInfoStatus(
@@ -263,10 +255,7 @@ public final class SwarmNode implements AutoCloseable {
         .status();
   }
 
-  /**
-   * Stops the gossip without leaving its cluster. Used before a restart of the node, which would
-   * otherwise be reported as down.
-   */
+  /** Stops the gossip without leaving it, so that a restart does not mark the node as down. */
   void vanish() {
     gossip.vanish();
   }

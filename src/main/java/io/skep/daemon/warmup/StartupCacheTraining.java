@@ -24,7 +24,7 @@ import org.slf4j.LoggerFactory;
 public final class StartupCacheTraining {
   private static final Logger LOG = LoggerFactory.getLogger(StartupCacheTraining.class);
 
-  /** A Compose project with the usual keys; takes the number of its release. */
+  /** A Compose project with common keys; the format argument is a release number. */
   private static final String PROJECT =
       """
       {"readAs": "compose", "allowPending": true, "compose": {
@@ -74,10 +74,7 @@ public final class StartupCacheTraining {
     System.exit(0);
   }
 
-  /**
-   * Sends a request to an address where nothing listens, to load the classes of the engine's
-   * client.
-   */
+  /** Loads the classes of the engine client, by calling an address where nothing listens. */
   private static void knock(URI nobody) throws IOException {
     try (DockerEngine engine = new DockerEngine(nobody)) {
       engine.describe();
@@ -101,7 +98,7 @@ public final class StartupCacheTraining {
     }
     deploy(first, 1);
     deploy(first, 2);
-    first.close(); // another node takes over; the JVM's exit ends the rest
+    first.close(); // forces a failover; the other nodes end with the JVM
     for (TrainingNode each : List.of(second, third)) {
       use(each);
     }
@@ -118,7 +115,6 @@ public final class StartupCacheTraining {
     }
   }
 
-  /** The most common requests of clients. */
   private static void use(TrainingNode node) {
     String name = "by-" + node.name() + "-" + System.nanoTime();
     String service =

@@ -30,7 +30,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** A node of the training run: a daemon with simulated containers, and a client of its API. */
+/** A daemon with simulated containers, and its API client, for {@link StartupCacheTraining}. */
 final class TrainingNode implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(TrainingNode.class);
   private static final Set<Integer> RAFT_PORTS = ConcurrentHashMap.newKeySet();
@@ -65,7 +65,6 @@ final class TrainingNode implements AutoCloseable {
     return new TrainingNode(name, "127.0.0.1:" + freePort(), daemon, URI.create(socket));
   }
 
-  /** Makes this node the first of a swarm, with a service. */
   void found() {
     post(
         "/swarm/init",
@@ -82,7 +81,7 @@ final class TrainingNode implements AutoCloseable {
         .formatted(name, replicas);
   }
 
-  /** Two control ports can lead to the same Raft port, which a worker needs for its promotion. */
+  /** Returns a free control port whose derived Raft port differs from those of other nodes. */
   static int freePort() throws IOException {
     while (true) {
       try (ServerSocket probe = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
@@ -97,7 +96,6 @@ final class TrainingNode implements AutoCloseable {
     return name;
   }
 
-  /** Joins the swarm of another node in this role. */
   void join(TrainingNode other, String role) {
     String token = other.get("/swarm").path("JoinTokens").path(role).asText();
     post(
@@ -108,7 +106,6 @@ final class TrainingNode implements AutoCloseable {
             .formatted(address, other.address, token));
   }
 
-  /** Promotes the swarm's only worker. */
   void promoteWorker() {
     for (JsonNode node : get("/nodes")) {
       if ("worker".equals(node.path("Spec").path("Role").asText())) {
@@ -120,17 +117,13 @@ final class TrainingNode implements AutoCloseable {
     }
   }
 
-  /**
-   * Waits until the node responds as a manager. Each error response takes some time itself, so
-   * there is no need to sleep.
-   */
+  /** Waits until the node is a manager. Needs no sleep, because each error response is slow. */
   void awaitManager() {
     while (get("/nodes").isNull()) {
       LOG.info("{} is not yet a manager", name);
     }
   }
 
-  /** The version of a service. */
   long version(String service) {
     return get("/services/" + service).path("Version").path("Index").asLong();
   }

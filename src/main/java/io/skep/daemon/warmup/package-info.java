@@ -1,4 +1,4 @@
-/** The training run for the start-up cache. */
+/** The training run that records which classes go into the JVM's start-up cache. */
 @NullMarked
 package io.skep.daemon.warmup;
 
