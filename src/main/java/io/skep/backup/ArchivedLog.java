@@ -22,7 +22,10 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** The log as a manager had it at a moment in a piece of the archive, in a temporary directory. */
+/**
+ * A read-only event log loaded from one file ({@link Piece}) of the archive of old events. Hides
+ * the events after a chosen moment, so that it shows the log as a manager had it then.
+ */
 public final class ArchivedLog implements EventLog, AutoCloseable {
   private static final EventSerializer SERIALIZER = new EventSerializer();
 
@@ -37,11 +40,11 @@ public final class ArchivedLog implements EventLog, AutoCloseable {
   }
 
   /**
-   * Verifies and reads a piece.
+   * Verifies an archive file and loads its events into a temporary journal.
    *
-   * @param moment the index of an event in it, or a time in the form of RFC 3339
+   * @param moment the index of an event in the file, or an RFC 3339 time
    * @param work a directory that does not exist, and that the caller deletes afterwards
-   * @throws ForgedException with the name of the piece, if it is missing or damaged
+   * @throws ForgedException if the file is missing or damaged; the message names the file
    */
   public static ArchivedLog open(Archive archive, Piece piece, String moment, Path work)
       throws IOException, ForgedException {
@@ -94,7 +97,7 @@ public final class ArchivedLog implements EventLog, AutoCloseable {
     return streamEntity(persistenceId, 1, Long.MAX_VALUE);
   }
 
-  /** The retention's records are about earlier events, so they may be from after the moment. */
+  /** History retention events are never hidden, because they describe earlier events. */
   @Override
   public Stream<StoredEvent> streamEntity(String persistenceId, long from, long to) {
     boolean isRecord = EntityKind.of(persistenceId) == EntityKind.HISTORY;
@@ -112,7 +115,7 @@ public final class ArchivedLog implements EventLog, AutoCloseable {
     journal.close();
   }
 
-  /** Reads Skep's own events without an actor system. */
+  /** Decodes Skep's events without an actor system. */
   private static final class OwnPayloads implements PayloadCodec {
     @Override
     public Encoded encode(Object payload) {

@@ -39,12 +39,12 @@ import java.util.zip.ZipException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A file with all that a swarm is restored from. It is encrypted with <a
+ * A backup file, which holds everything needed to restore a swarm. It is encrypted with <a
  * href="https://age-encryption.org/v1">age</a>, so the host that writes it needs only a public key.
  * Inside is a gzipped sequence of CBOR values: a {@link Header}, then each {@link CopiedEvent}.
  */
 final class Backup implements PastSource {
-  /** The keys are one string, which grows with each removed secret. */
+  /** Allows long strings: the header's key tree is one, and grows with each removed secret. */
   private static final StreamReadConstraints LIMITS =
       StreamReadConstraints.builder().maxStringLength(NodeKeys.Shared.MOST_BYTES).build();
 
@@ -56,12 +56,13 @@ final class Backup implements PastSource {
           .build();
 
   /**
-   * What precedes the events.
+   * The first value in a backup.
    *
-   * @param format that of the swarm
+   * @param format the version of the swarm's storage format
    * @param events the index of the last event
-   * @param output the last output of failed tasks, encrypted; null in backups of earlier releases
-   * @param start up to where events are missing, as they are in an archive; null if none is
+   * @param output the last log lines of failed tasks, encrypted; null in backups of earlier
+   *     releases
+   * @param start the last event that is archived and so not in the backup; null if there is none
    */
   record Header(
       int format,
@@ -79,11 +80,11 @@ final class Backup implements PastSource {
   private final Header header;
 
   /**
-   * Opens a backup.
+   * Opens a backup and reads its header.
    *
-   * @param keys secret keys, separated by blanks, of which one is that of a recipient
-   * @throws StartupException if the key does not fit, or the file is no backup that this release
-   *     can read
+   * @param keys age secret keys, separated by whitespace; one must belong to a recipient of the
+   *     file
+   * @throws StartupException if no key fits, or the file is not a backup that this release can read
    */
   Backup(Path file, String keys) throws IOException {
     this.file = file;
@@ -97,7 +98,7 @@ final class Backup implements PastSource {
   /**
    * Writes a backup to a file that does not exist.
    *
-   * @param check runs before each page of events, and ends the backup by throwing
+   * @param check runs before each batch of events, and aborts the backup by throwing
    */
   static void write(
       Path file,
@@ -162,7 +163,7 @@ final class Backup implements PastSource {
     }
   }
 
-  /** Passes on all events in order, some at a time. */
+  /** Passes all events to the consumer in order, in batches. */
   void read(Consumer<List<CopiedEvent>> to) throws IOException {
     try (FileChannel channel = FileChannel.open(file);
         JsonParser in = decrypt(channel)) {

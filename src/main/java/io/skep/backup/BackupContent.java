@@ -20,9 +20,9 @@ import java.util.zip.ZipException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads what a {@link Backup} has inside its encryption. Whoever knows a recipient's public key can
- * write such a file, so that it opens says nothing about its content. All methods throw {@link
- * StartupException} if the content is not that of a backup.
+ * Parses and validates the decrypted content of a {@link Backup}. The content is untrusted, because
+ * anyone who knows a recipient's public key can write a file that decrypts. All methods throw
+ * {@link StartupException} if the content is not that of a backup.
  */
 final class BackupContent {
   private static final int KEY_BYTES = 32;
@@ -33,11 +33,7 @@ final class BackupContent {
   private final JsonParser in;
   private final Header header;
 
-  /**
-   * Reads the header.
-   *
-   * @param file for messages
-   */
+  /** Reads and validates the header. The path is only used in error messages. */
   BackupContent(Path file, JsonParser in) throws IOException {
     this.file = file;
     this.in = in;
@@ -62,7 +58,7 @@ final class BackupContent {
     return header;
   }
 
-  /** Passes on all events in order, some at a time. */
+  /** Passes all events to the consumer in order, in batches. */
   void events(Consumer<List<CopiedEvent>> to) throws IOException {
     List<CopiedEvent> batch = new ArrayList<>();
     long bytes = 0;
@@ -77,7 +73,7 @@ final class BackupContent {
         bytes = 0;
       }
     }
-    // Only reading on checks the last block of the encryption, and the checksum of gzip.
+    // Only reading to the end verifies the last encrypted block and the gzip checksum.
     if (read(file, "its end", () -> Optional.ofNullable(in.nextToken())).isPresent()) {
       throw damaged(file, "something follows event " + header.events() + ", the last one");
     }
@@ -116,7 +112,7 @@ final class BackupContent {
     try {
       return reading.get();
     } catch (JacksonException | PayloadException | ZipException | EOFException e) {
-      // The library's message could quote a key.
+      // The cause is dropped because its message could quote a key.
       throw damaged(file, name + " cannot be read");
     }
   }

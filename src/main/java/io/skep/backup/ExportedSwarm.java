@@ -31,21 +31,21 @@ import java.util.List;
 import java.util.function.Supplier;
 
 /**
- * A file written by {@code skep export}, or a piece of the archive. It has no keys, so secrets and
- * configs have lost their content.
+ * A restore source that reads a file written by {@code skep export}, or a file ({@link Piece}) of
+ * the archive of old events. Neither contains keys, so the content of secrets and configs is lost.
  *
- * @param cipher encrypts the events while they are on disk
+ * @param cipher encrypts the events in the temporary journal, with a random key
  */
 record ExportedSwarm(ExportFile file, PayloadCipher cipher) implements PastSource {
   private static final int BATCH = 1_000;
   private static final int BATCH_BYTES = 16 << 20;
   private static final String WRITER = "export";
 
-  /** Gives the content of the file to a reader; the message of a failure names the file. */
+  /** Passes the file's content to a reader; the message of a failure names the file. */
   interface ExportFile {
     <T> T read(Archive.Reader<T> reader) throws IOException, ForgedException;
 
-    /** Throws if the file is not what its name says. */
+    /** Throws if the content does not match the file's name. */
     default void check(Verified content) throws ForgedException {}
 
     static ExportFile plain(Path file) {
@@ -82,7 +82,7 @@ record ExportedSwarm(ExportFile file, PayloadCipher cipher) implements PastSourc
     return new ExportedSwarm(file, new AesGcmCipher(key));
   }
 
-  /** Opens an export, or a piece of an archive, for which it asks for keys. */
+  /** Opens an export or, if the file is named like one, an archive file, which needs keys. */
   static ExportedSwarm of(Path file, Supplier<String> keys, SecureRandom random) {
     return of(
         Piece.named(String.valueOf(file.getFileName()))
@@ -108,8 +108,9 @@ record ExportedSwarm(ExportFile file, PayloadCipher cipher) implements PastSourc
   }
 
   /**
-   * Verifies the file, then reads its events into a journal of their own. The record of its first
-   * state may be from after its last event; that journal then has it beyond its end.
+   * Verifies the file, then loads its events into a temporary journal. The snapshot of the state at
+   * the file's start may have been logged after the file's last event; the events that hold that
+   * snapshot are then stored beyond the journal's last index.
    */
   TemporaryJournal read(Path work) throws IOException, ForgedException {
     Verified verified = file.read(in -> ExportVerifier.verify(in, List.of(), null, (_, _) -> {}));
@@ -127,7 +128,7 @@ record ExportedSwarm(ExportFile file, PayloadCipher cipher) implements PastSourc
     }
   }
 
-  /** Copies the events up to the last, and returns the later ones. */
+  /** Copies the events up to index {@code last} to the journal, and returns the later ones. */
   private List<CopiedEvent> copy(InputStream in, long after, long last, EventTarget journal)
       throws IOException, ForgedException {
     List<CopiedEvent> batch = new ArrayList<>();
@@ -155,9 +156,9 @@ record ExportedSwarm(ExportFile file, PayloadCipher cipher) implements PastSourc
   }
 
   /**
-   * Converts an event to the form of a journal.
+   * Converts an exported event to the journal's form.
    *
-   * @param terms has the number of terms so far, which the export does not have
+   * @param terms a counter that gives term-opening events the sequence numbers that exports omit
    */
   private CopiedEvent event(ExportedEvent exported, long[] terms) {
     EventRecord event = exported.event();

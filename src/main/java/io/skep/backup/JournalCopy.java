@@ -24,17 +24,15 @@ import java.util.List;
  */
 public record JournalCopy(long until, PayloadCipher from, PayloadCipher to, Progress progress) {
 
-  /** Is told how far the copy is, often. */
+  /** Receives frequent progress reports. */
   public interface Progress {
-    /** This many of all events were copied, or compared. */
+    /** Reports that {@code events} of {@code total} events were copied, or compared. */
     void at(Step step, long events, long all);
   }
 
-  /** The two parts of a copy. */
+  /** The two phases of a copy. */
   public enum Step {
-    /** Events are written to the target. */
     COPIED("copied"),
-    /** Events are read from both journals and compared. */
     VERIFIED("verified");
 
     private final String words;
@@ -58,8 +56,8 @@ public record JournalCopy(long until, PayloadCipher from, PayloadCipher to, Prog
   public record Copied(long events, Hash root) {}
 
   /**
-   * Copies the events that the target does not have yet, and compares all. The caller then
-   * completes the target.
+   * Copies the events that the target does not have yet, then compares all events. The caller must
+   * call {@link EventTarget#complete} afterwards.
    *
    * @throws CopyFailedException if an event is missing or differs
    */
@@ -107,7 +105,7 @@ public record JournalCopy(long until, PayloadCipher from, PayloadCipher to, Prog
     return new Copied(until, tree.root());
   }
 
-  /** The source's next events, but none after {@link #until}. */
+  /** Returns the source's next batch of events, but none after {@link #until}. */
   private List<CopiedEvent> next(EventSource source, long done) {
     var events = source.after(done);
     if (events.isEmpty()) {
@@ -138,7 +136,7 @@ public record JournalCopy(long until, PayloadCipher from, PayloadCipher to, Prog
 
   private static String digest(CopiedEvent event, PayloadCipher cipher) {
     if (event.opensTerm()) {
-      // Each journal writes it in a form of its own; the tree records only the name.
+      // Each kind of journal encodes this event differently, so only the node's name is hashed.
       return EventRecord.digest(
           TermOpened.read(event.sealed()).node().getBytes(StandardCharsets.UTF_8));
     }

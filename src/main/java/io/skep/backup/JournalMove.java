@@ -24,10 +24,11 @@ import java.util.List;
 import java.util.function.Supplier;
 
 /**
- * Moves a stopped swarm with one manager to the other journal.
+ * Migrates a stopped swarm with one manager between the built-in Raft journal and Cassandra.
  *
- * <p>Until all events are copied and compared, the swarm keeps its journal. After an interruption
- * at any point it can start with one of the two, and the copy can be repeated.
+ * <p>The swarm keeps its old journal until all events are copied and compared. After an
+ * interruption at any point it can start with one of the two journals, and the copy can be
+ * repeated.
  */
 public final class JournalMove {
   private final StoredSwarm swarm;
@@ -41,10 +42,10 @@ public final class JournalMove {
   }
 
   /**
-   * Copies all events and makes the other journal the swarm's.
+   * Copies all events and switches the swarm to the new journal.
    *
-   * @param all the complete configuration with the settings of Cassandra
-   * @param unlockKey asks for the key if the swarm is locked
+   * @param all the complete configuration, including the Cassandra settings
+   * @param unlockKey prompts for the key if the swarm is locked
    * @throws StartupException if the daemon is running, the swarm has other managers, or it does not
    *     use the journal {@code from}
    * @throws io.skep.journal.copy.CopyFailedException if the target is not empty or an event differs
@@ -79,7 +80,7 @@ public final class JournalMove {
     }
   }
 
-  /** Other managers would keep the old journal, so two swarms would result. */
+  /** Requires a single manager, because others would keep the old journal and split the swarm. */
   private void requireOnlyManager() throws IOException {
     int managers = GroupStorage.members(group(JournalPlace.folder(swarm.folder())));
     if (managers > 1) {
@@ -102,15 +103,15 @@ public final class JournalMove {
         EventTarget target = CassandraKeyspace.target(cassandra, swarm.cipher())) {
       copied = copy(source, target);
     }
-    // From here on the events in Cassandra count. The old journal could still elect the leader, so
-    // an interruption before the last step does no harm.
+    // This step switches the swarm to Cassandra. An interruption after it is harmless, because the
+    // old Raft journal can still serve for leader election.
     JournalPlace.record(swarm.folder(), JournalPlace.place(cassandra));
     Directories.delete(journal.resolve(SwarmJournal.RESERVE));
     Directories.move(journal, journal.resolveSibling("journal.until-" + copied.events()));
     return copied;
   }
 
-  /** A copy would make a loss at the end of the log final. */
+  /** Throws if Cassandra has lost events, because a copy would make the loss permanent. */
   private void requireWhole() throws IOException {
     try (JournalRepair keyspace = KeyspaceRepair.open(swarm, cassandra)) {
       List<String> missing = keyspace.check().missing();
@@ -133,8 +134,8 @@ public final class JournalMove {
             RaftEventTarget.create(next, swarm.state().nodeId().value(), swarm.state().raft())) {
       copied = copy(source, target);
     }
-    // Until the last step the events in Cassandra count. The new journal can elect the leader for
-    // them, and so can an empty one.
+    // The swarm uses Cassandra until the last step below. An interruption before it is harmless,
+    // because the new Raft journal, or an empty one, can serve for leader election.
     if (Files.exists(journal)) {
       Directories.move(journal, unfinished("elections"));
     }

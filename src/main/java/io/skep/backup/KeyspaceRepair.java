@@ -30,7 +30,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Supplier;
 
-/** Checks and repairs the keyspace of the swarm in a manager's data directory. */
+/** Finds and repairs lost events in the Cassandra keyspace of a manager's swarm. */
 public final class KeyspaceRepair implements AutoCloseable {
   private static final int CONNECT_MILLIS = 2_000;
 
@@ -43,8 +43,8 @@ public final class KeyspaceRepair implements AutoCloseable {
   /**
    * Connects to the keyspace. The daemon may be running.
    *
-   * @param all the complete configuration with the settings of Cassandra
-   * @param unlockKey asks for the key if the swarm is locked
+   * @param all the complete configuration, including the Cassandra settings
+   * @param unlockKey prompts for the key if the swarm is locked
    * @throws StartupException if the swarm's events are not in the keyspace of these settings
    */
   public KeyspaceRepair(Path dataDir, Config all, Supplier<String> unlockKey) {
@@ -65,20 +65,20 @@ public final class KeyspaceRepair implements AutoCloseable {
     return CassandraKeyspace.repair(all, swarm.cipher(), JournalPlace.folder(swarm.folder()));
   }
 
-  /** Finds what is missing, and changes nothing. */
+  /** Finds missing events, and changes nothing. */
   public JournalRepair.Findings check() throws IOException {
     return keyspace.check();
   }
 
-  /** Puts back what this manager and the keyspace have; returns the number of events. */
+  /** Restores missing events from this manager's copy and other tables; returns their count. */
   public long refill() throws IOException {
     return keyspace.refill(null);
   }
 
   /**
-   * The same with the events of a backup.
+   * Like {@link #refill()}, but also takes events from a backup file.
    *
-   * @throws StartupException if it is not a backup of this swarm
+   * @throws StartupException if the file is not a backup of this swarm
    */
   public long refill(Path file, String keys) throws IOException {
     Backup backup = new Backup(file, keys);
@@ -100,11 +100,12 @@ public final class KeyspaceRepair implements AutoCloseable {
   }
 
   /**
-   * Gives up the newest events if they are missing.
+   * Accepts the loss of the newest events, so that the swarm can continue without them.
    *
-   * @return where this manager's copy of the newest events and its hashes were moved
-   * @throws StartupException if the daemon is running, or if another manager is and may still have
-   *     the events
+   * @return the paths to which this manager's copy of the newest events and its Merkle tree were
+   *     moved
+   * @throws StartupException if the daemon is running, or if another manager is running and may
+   *     still have the events
    */
   public List<Path> acceptLoss(JournalRepair.Findings found, Instant now, Principal user)
       throws IOException {
@@ -153,7 +154,10 @@ public final class KeyspaceRepair implements AutoCloseable {
     }
   }
 
-  /** The indexes of the lost events are used again, so the later events need other ids. */
+  /**
+   * Returns the events that start a new branch of the log after {@code lastSharedIndex}. The branch
+   * gives later events new IDs, because they reuse the indexes of the lost events.
+   */
   private List<CopiedEvent> branch(EventSource log, long shared, Meta meta) {
     PastSwarm past = PastSwarm.at(log.last(), log, swarm.cipher());
     OfflineCommands commands =

@@ -18,33 +18,27 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 
-/**
- * Makes backups on a running manager.
- *
- * @param all the complete configuration
- */
+/** Writes backups on a running manager. */
 public record LiveBackup(
     StoredSwarm stored, Config all, LiveView live, SwarmJournal journal, OutputStore output) {
 
   /**
-   * A backup whose file is already deleted.
+   * A finished backup, readable only through its stream because the file is already deleted.
    *
-   * @param last the index of its last event
-   * @param bytes must be closed
+   * @param last the index of the backup's last event
+   * @param bytes the content; the caller must close it
    */
   public record Made(long last, InputStream bytes) {}
 
   /**
    * Writes a backup; only one may be written at a time.
    *
-   * @param stillWanted is called regularly, and throws to end the work
-   * @throws IOException also if the journal has deleted something meanwhile, so that another
-   *     attempt may succeed
+   * @param stillWanted is called regularly, and throws to abort the backup
+   * @throws IOException also if events were archived or pruned in the meantime; a retry may succeed
    */
   public Made write(List<RecipientStanzaWriter> recipients, Runnable stillWanted)
       throws IOException {
-    // The keys come first: read later, they might lack that of a secret which the events still
-    // have.
+    // Read the keys first: later, the key of a secret that the events still list may be destroyed.
     NodeKeys.Shared keys = stored.keys().shared(JournalPlace.RAFT);
     SwarmView view = live.current();
     long last = journal.log().lastIndex();
@@ -62,6 +56,7 @@ public record LiveBackup(
               view.format(), last, keys, output.exported(), start.index() == 0 ? null : start),
           events,
           stillWanted);
+      // The horizon is the event before which history has been archived or pruned.
       Horizon horizon = live.current().horizon();
       if (horizon.index() != view.horizon().index() && !horizon.isOfArchive()) {
         throw new IOException("the retention has removed history meanwhile");

@@ -23,10 +23,7 @@ final class OfflineCommands {
   private final PayloadCipher cipher;
   private final Meta meta;
 
-  /**
-   * @param last the event that the new ones follow
-   * @param numbers the last sequence number of each entity
-   */
+  /** Starts after the event {@code last}; the map holds each entity's last sequence number. */
   OfflineCommands(CopiedEvent last, Map<String, Long> numbers, PayloadCipher cipher, Meta meta) {
     this.last = last;
     this.numbers = new HashMap<>(numbers);
@@ -42,9 +39,9 @@ final class OfflineCommands {
   /**
    * Executes a command.
    *
-   * @param state the entity's state, null if it does not exist yet
-   * @return its next state
-   * @throws IllegalStateException if the command is refused
+   * @param state the entity's state, null if the entity does not exist yet
+   * @return the entity's next state
+   * @throws IllegalStateException if the command is rejected
    */
   <C, E, S> @Nullable S execute(
       String persistenceId, Decider<C, E, S> decider, @Nullable S state, C command) {

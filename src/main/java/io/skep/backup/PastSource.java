@@ -9,27 +9,27 @@ import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.util.List;
 
-/** What a swarm is restored from. */
+/** A source to restore a swarm from: a manager's data directory, a backup or an export. */
 interface PastSource {
   /** Encrypts and decrypts the events. */
   PayloadCipher cipher();
 
   /**
-   * The old swarm's events.
+   * Opens the old swarm's events.
    *
    * @param all the complete configuration
-   * @param work a directory for temporary files, which does not exist
+   * @param work a directory for temporary files, which must not exist yet
    */
   EventSource events(Config all, Path work) throws IOException;
 
-  /** Creates the keys of the restored swarm, which is in this directory. */
+  /** Creates the keys of the restored swarm in its directory. */
   NodeKeys keysFor(Path restored, SecureRandom random) throws IOException;
 
-  /** The last output of failed tasks, encrypted with the old swarm's cipher. */
+  /** The last log lines of failed tasks, encrypted with the old swarm's cipher. */
   default List<String> output() throws IOException {
     return List.of();
   }
 
-  /** Whether these keys open what the old swarm has encrypted within its events. */
+  /** Whether the source has the keys for the encrypted values inside its events. */
   boolean hasOldKeys();
 }

@@ -30,18 +30,19 @@ import java.util.Objects;
 import java.util.Optional;
 
 /**
- * The swarm as it was after an event.
+ * The state of a swarm as of a past event, rebuilt by replaying its log.
  *
- * @param last that event
- * @param numbers the last sequence number of each entity that is not gone
- * @param unrecorded the record of the state where the archive ends, if the log got it only later
+ * @param last the last event that was replayed
+ * @param numbers the last sequence number of each entity that still exists
+ * @param unrecorded the events that hold the snapshot of the state at the end of the archive, if
+ *     they were logged after {@code last} and so must be written again; otherwise empty
  */
 record PastSwarm(
     CopiedEvent last, SwarmView view, Map<String, Long> numbers, List<HistoryEvent> unrecorded) {
   private static final EventSerializer SERIALIZER = new EventSerializer();
 
   /**
-   * Finds the last event up to a moment.
+   * Returns the index of the last event up to a moment.
    *
    * @param moment the index of an event, or a time
    * @throws StartupException if the moment is not in the log
@@ -66,9 +67,9 @@ record PastSwarm(
   }
 
   /**
-   * Folds the events up to an index.
+   * Replays the events up to an index, starting from the archive's snapshot if there is one.
    *
-   * @throws StartupException if there was no swarm then
+   * @throws StartupException if there was no swarm then, or the event is in the archive
    */
   static PastSwarm at(long index, EventSource events, PayloadCipher cipher) {
     long archived = events.start().index();
@@ -116,7 +117,7 @@ record PastSwarm(
     return new PastSwarm(last, view, numbers, unrecorded);
   }
 
-  /** The swarm's own object. */
+  /** The cluster object, which holds the swarm's spec and CA. */
   Cluster cluster() {
     Versioned<Cluster> cluster = view.cluster();
     if (cluster == null) {
@@ -126,9 +127,9 @@ record PastSwarm(
   }
 
   /**
-   * Finds the records of what the retention has removed.
+   * Returns the events in which history retention recorded the state that pruned events had built.
    *
-   * @throws StartupException if there is none; then the state at that event is not known any more
+   * @throws StartupException if there are none up to the index, so that the state then is unknown
    */
   private static List<StoredEvent> horizons(
       String entity, long index, EventSource events, PayloadCipher cipher) {
@@ -182,7 +183,7 @@ record PastSwarm(
     }
   }
 
-  /** Returns the metadata for events that follow this past, by the clock of its last one. */
+  /** Adds the swarm's clock offset as of the last event to the metadata of new events. */
   Meta stamp(Meta meta) {
     long offset = view().clockOffset();
     return meta.at(meta.time(), offset == 0 ? null : offset);

@@ -50,7 +50,12 @@ import java.util.Objects;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
-/** The events that a restore appends to the past. Its branch of the log begins with them. */
+/**
+ * Builds the events that a restore appends to the old swarm's history. The first starts a new
+ * branch of the log, because the old swarm may have written other events at the same indexes.
+ *
+ * <p>With {@code takeOver}, the restored swarm replaces a lost one and keeps its workers.
+ */
 final class RestoreEvents {
   private static final String SWARM = EntityKind.SWARM.persistenceId("swarm");
 
@@ -92,7 +97,7 @@ final class RestoreEvents {
     return names.stream().sorted().toList();
   }
 
-  /** Stops the deployments that were under way, so that the swarm stays as it is restored. */
+  /** Cancels the deployments in progress, so that the swarm stays in its restored state. */
   void stopDeployments() {
     Deployments all = past.view().shared().deployments();
     for (DeploymentId id : new TreeSet<>(all.underWay().keySet())) {
@@ -104,7 +109,7 @@ final class RestoreEvents {
     }
   }
 
-  /** Ends the moves that were under way. */
+  /** Marks the moves (of volume data between nodes) that were in progress as failed. */
   void forgetMoves() {
     new TreeMap<>(past.view().shared().moves().underWay())
         .forEach(
@@ -117,8 +122,8 @@ final class RestoreEvents {
   }
 
   /**
-   * Keeps the drivers of cluster volumes from being called. They know what happened after the
-   * backup, and the old swarm may still use the volumes.
+   * Blocks all calls to the drivers of cluster volumes, because the drivers' state is newer than
+   * the backup, and the old swarm may still use the volumes.
    */
   void suspendVolumes() {
     Volumes volumes = past.view().shared().volumes();
@@ -140,9 +145,9 @@ final class RestoreEvents {
     }
   }
 
-  /** Gives the swarm another CA and other tokens. */
+  /** Gives the swarm a new root CA and new join tokens. */
   void replaceCa(SecretCipher cipher, RootCa ca, boolean hasOldKeys) {
-    // No node has to go over from one root to the other, so the new one need not be cross-signed.
+    // The new root need not be cross-signed, because no node has to switch from the old root.
     RootRotation root =
         new RootRotation(
             ca.tlsInfo(),
@@ -169,7 +174,7 @@ final class RestoreEvents {
         new FinishRootRotation(Objects.requireNonNull(ca.tlsInfo().certIssuerPublicKey())));
   }
 
-  /** Adds the new manager, and marks the nodes as down that will not obey it. */
+  /** Adds the new manager, and marks the nodes that will not connect to it as down. */
   void replaceNodes(SwarmState state, boolean drain) {
     past.view()
         .nodes()

@@ -20,7 +20,7 @@ import java.util.List;
 import java.util.function.Supplier;
 
 /**
- * The files of a manager, read without its daemon.
+ * The swarm state, keys and events in a manager's data directory, read without its daemon.
  *
  * @param folder the swarm's directory within the data directory
  */
@@ -29,7 +29,7 @@ public record StoredSwarm(Path folder, SwarmState state, NodeKeys keys) implemen
   /**
    * Reads the files of a manager.
    *
-   * @param unlockKey asks for the key if the swarm is locked
+   * @param unlockKey prompts for the key if the swarm is locked
    * @throws StartupException if the directory belongs to no manager, or the unlock key is wrong
    */
   static StoredSwarm open(Path dataDir, Supplier<String> unlockKey) {
@@ -58,7 +58,7 @@ public record StoredSwarm(Path folder, SwarmState state, NodeKeys keys) implemen
     }
   }
 
-  /** Where the swarm stores its events, see {@code JournalOpening#place}. */
+  /** Returns where the events are stored: the built-in Raft journal or a Cassandra keyspace. */
   String place() {
     try {
       return JournalPlace.recorded(folder);
@@ -72,7 +72,6 @@ public record StoredSwarm(Path folder, SwarmState state, NodeKeys keys) implemen
     return new AesGcmCipher(keys.journal().bytes());
   }
 
-  /** Uses the settings of Cassandra if the events are there. */
   @Override
   public EventSource events(Config all, Path work) throws IOException {
     if (!JournalPlace.isCassandra(place())) {

@@ -50,12 +50,12 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Creates a new swarm with the past of another one, up to some moment. The other swarm may still be
- * running; it is only read.
+ * Creates a new swarm from the history of another one, up to a chosen moment. The other swarm may
+ * still be running; it is only read.
  *
- * <p>The new swarm has a CA, join tokens, a journal key and a manager of its own, so the two can
- * never mix, not even at the same addresses. See decision 0028. A swarm that takes over from a lost
- * one keeps its CA, tokens and workers instead.
+ * <p>The new swarm has its own CA, join tokens, journal key and manager, so the two can never mix,
+ * not even at the same addresses. With {@code --take-over}, the new swarm replaces a lost one and
+ * keeps its CA, tokens and workers instead.
  */
 public final class SwarmRestore {
   private final SecureRandom random = new SecureRandom();
@@ -70,15 +70,14 @@ public final class SwarmRestore {
   }
 
   /**
-   * What to restore.
+   * The options of a restore.
    *
-   * @param moment the index of an event, or a time in the form of RFC 3339; empty for the last
-   *     event
+   * @param moment the index of an event, or an RFC 3339 time; empty for the last event
    * @param from the data directory of a manager, or a file
    * @param to the new data directory
    * @param listen address and port that the new manager listens on
-   * @param advertise at which other nodes reach it; null to choose the host's only address
-   * @param takeOver whether the workers of the old swarm are to obey the new manager
+   * @param advertise the address that other nodes connect to; null for the host's only address
+   * @param takeOver whether the new manager takes over the workers of the old swarm
    * @param drain whether the new manager gets no tasks
    */
   public record Request(
@@ -91,7 +90,7 @@ public final class SwarmRestore {
       boolean takeOver,
       boolean drain) {}
 
-  /** What a swarm is restored from. */
+  /** The kind of path in {@link Request#from}. */
   public enum Source {
     DATA_DIRECTORY,
     EXPORT,
@@ -99,16 +98,16 @@ public final class SwarmRestore {
   }
 
   /**
-   * The result.
+   * The result of a restore.
    *
-   * @param event the last event of the past
-   * @param time when that was written
+   * @param event the index of the last restored event
+   * @param time when that event was written
    * @param leftOut how many later events the source has
-   * @param services how many services there are
-   * @param lost secrets and configs without content, as their keys are missing: they were removed
-   *     since, or the swarm was restored from an export
-   * @param stoppedWebhooks the names of their subscriptions
-   * @param suspendedVolumes the names of the cluster volumes
+   * @param services the number of restored services
+   * @param lost secrets and configs without content, because their keys are missing: they were
+   *     removed since, or the swarm was restored from an export
+   * @param stoppedWebhooks the names of the webhook subscriptions that were stopped
+   * @param suspendedVolumes the names of the cluster volumes whose driver calls are blocked
    * @param clientCaLost whether access control is on, and the key of its CA is missing
    */
   public record Restored(
@@ -122,11 +121,10 @@ public final class SwarmRestore {
       boolean clientCaLost) {}
 
   /**
-   * Restores a swarm. Its directory can be used only if this succeeds.
+   * Restores a swarm. The new directory is usable only if this method succeeds.
    *
-   * @param all the complete configuration, with the settings of Cassandra if the events are there
-   * @param unlockKey asks for the keys of a backup, separated by blanks, or the key of a swarm that
-   *     is locked
+   * @param all the complete configuration, with the Cassandra settings if the events are there
+   * @param unlockKey prompts for a backup's keys (separated by spaces) or a locked swarm's key
    * @throws StartupException if the moment is not in the log, or a directory or address cannot be
    *     used
    */
@@ -148,7 +146,7 @@ public final class SwarmRestore {
         throw new StartupException(
             "--to: " + request.to() + " has a swarm (expected: a new directory)");
       }
-      data.dropUnfinishedSwarm(); // of an interrupted attempt
+      data.dropUnfinishedSwarm(); // left by an interrupted attempt
       try {
         return restore(old, request, all, meta, progress, data.swarm());
       } finally {
@@ -226,7 +224,7 @@ public final class SwarmRestore {
     }
     JournalPlace.record(folder, JournalPlace.RAFT);
     noteAddressSources(folder, request);
-    state.write(folder); // last, since it makes the directory a swarm's
+    state.write(folder); // last, because this file marks the directory as a complete swarm
     return new Restored(
         past.last().index(),
         Instant.ofEpochMilli(past.last().writtenAt()),
@@ -238,7 +236,10 @@ public final class SwarmRestore {
         past.view().policy().ca() != null && !old.hasOldKeys());
   }
 
-  /** Lets the agent stop what the old swarm has left on this host. A drill leaves it alone. */
+  /**
+   * Writes the old swarm's node and service IDs to a file, so that the agent can stop that swarm's
+   * containers on this host. A trial restore ({@code --drain} alone) skips this step.
+   */
   private void noteFormerNodes(Path folder) throws IOException {
     Map<String, Long> services = new HashMap<>();
     past.view()
@@ -301,7 +302,7 @@ public final class SwarmRestore {
         String.valueOf(past.cluster().tlsInfo().trustRoot()), keys.vault().open(key), meta.time());
   }
 
-  /** The objects that have keys of their own, by persistence id. */
+  /** Returns the persistence IDs of the objects that are encrypted with keys of their own. */
   private List<String> encrypted() {
     SharedObjects shared = past.view().shared();
     return Stream.of(
@@ -315,7 +316,7 @@ public final class SwarmRestore {
         .toList();
   }
 
-  /** The names of secrets and configs whose keys are destroyed. */
+  /** Returns the names of the secrets and configs whose keys are destroyed. */
   private List<String> lost(NodeKeys keys) throws IOException {
     List<String> lost = new ArrayList<>();
     try (SwarmSecretBox box = keys.box()) {

@@ -9,12 +9,12 @@ import java.nio.file.Path;
 import java.util.List;
 
 /**
- * Holds the events of a file, so that they can be read in any order.
+ * A temporary Raft journal that gives random access to the events of a backup or export.
  *
  * @param last the index of the file's last event
  */
 record TemporaryJournal(RaftEventTarget target, long last) implements EventSource {
-  /** Creates it in a directory that does not exist, and that the caller deletes afterwards. */
+  /** Creates the journal in a directory that must not exist, and that the caller deletes. */
   static TemporaryJournal create(Path work, long last) throws IOException {
     return new TemporaryJournal(RaftEventTarget.create(work, "reader", "127.0.0.1:1"), last);
   }

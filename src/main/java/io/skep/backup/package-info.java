@@ -1,4 +1,4 @@
-/** Backups and restores of a swarm, and the moves and repairs of a stopped journal. */
+/** Backs up and restores a swarm; migrates and repairs the journal of a stopped one. */
 @NullMarked
 package io.skep.backup;
 

@@ -37,11 +37,11 @@ import org.bouncycastle.util.IPAddress;
 /**
  * Signs the certificates of a swarm's nodes.
  *
- * <p>While the root is being replaced it signs with the new key and appends the new root as signed
- * by the old one, so that a node which trusts the old root alone accepts the certificate too.
+ * <p>During a root rotation it signs with the new key and appends the new root, cross-signed by the
+ * old one, so that a node that trusts only the old root accepts the certificate too.
  */
 public final class CertificateAuthority {
-  /** How far before its creation a certificate's validity starts, to tolerate clock differences. */
+  /** How far a certificate's validity is backdated, to tolerate clock skew. */
   public static final Duration BACKDATED = Duration.ofHours(1);
 
   private static final int SERIAL_BITS = 159;
@@ -91,8 +91,8 @@ public final class CertificateAuthority {
   }
 
   /**
-   * Certifies the key of this request for this identity. The validity starts {@link #BACKDATED}
-   * before now and never exceeds that of the root.
+   * Issues a node certificate for the request's key. The validity starts {@link #BACKDATED} before
+   * now and never exceeds that of the root.
    *
    * @return PEM of the node's certificate, followed by the rest of its chain
    * @throws PkiException if the request is not signed by its own key, or its key is too weak
@@ -118,9 +118,9 @@ public final class CertificateAuthority {
   }
 
   /**
-   * Certifies a server of the API, or a client, which can never act as a server.
+   * Issues a certificate for an API server, or for an API client, which cannot act as a server.
    *
-   * @param hosts the names and addresses of a server; none for a client
+   * @param hosts the names and addresses of a server; empty for a client
    * @throws PkiException as {@link #sign} does
    */
   public String signForApi(

@@ -53,8 +53,8 @@ final class CertificateCheck {
   }
 
   /**
-   * Throws {@link PkiException} unless this certificate has the root's key and is signed by one of
-   * the roots in {@code by}.
+   * Throws {@link PkiException} unless the certificate has the key of {@code rootPem} and is signed
+   * by one of the roots in {@code issuersPem}.
    */
   static void requireCrossSigned(String crossSigned, String rootPem, String by) {
     X509Certificate certificate = Pem.first(crossSigned);

@@ -36,7 +36,6 @@ public record CertificateRequest(String key, String request) {
     }
   }
 
-  /** Leaves out the key. */
   @Override
   public String toString() {
     return "CertificateRequest[" + request + "]";

@@ -13,7 +13,7 @@ import javax.net.ssl.TrustManagerFactory;
 import javax.net.ssl.X509TrustManager;
 import org.bouncycastle.cert.jcajce.JcaX509CertificateHolder;
 
-/** An immutable state of {@link Credentials}, parsed from PEM. */
+/** One immutable revision of a node's TLS key, certificate and roots, parsed from PEM. */
 final class CredentialState {
   private static final String ALIAS = "node.";
 
@@ -25,7 +25,7 @@ final class CredentialState {
   private final X509TrustManager trust;
   private final Identity identity;
 
-  /** Throws {@link PkiException} if key, certificate and roots do not match. */
+  /** Throws {@link PkiException} if key and certificate do not match, or are not a node's. */
   CredentialState(NodeCertificate nodeCertificate, long revision) {
     this.nodeCertificate = nodeCertificate;
     this.alias = ALIAS + revision;

@@ -32,9 +32,9 @@ public final class Credentials {
   public static final String PROTOCOL = "TLSv1.3";
 
   /**
-   * Longer than the maximum lifetime of a session ticket, which makes the JDK send none. With a
-   * ticket, a client could resume a session without showing its certificate, although its node has
-   * been removed or has changed its role since.
+   * A session timeout longer than the maximum lifetime of a session ticket, so that the JDK sends
+   * no tickets. With a ticket, a client could resume a session without showing its certificate,
+   * although its node has been removed or has changed its role since.
    */
   private static final int NO_TICKETS_SECONDS = 7 * 24 * 3_600 + 1;
 
@@ -121,9 +121,9 @@ public final class Credentials {
   }
 
   /**
-   * Takes over the list of managers and removed nodes that a manager has sent. Removed nodes are
-   * refused on every port from now on, whatever their certificate says. This is permanent, since
-   * node ids are never reused.
+   * Stores the list of managers and removed nodes that a manager has sent. Removed nodes are
+   * refused on every port from now on, whatever their certificate says. This is permanent, because
+   * node IDs are never reused.
    */
   public synchronized void learn(Roster told) {
     shutOut(told.removed());
@@ -145,7 +145,6 @@ public final class Credentials {
     listeners.add(listener);
   }
 
-  /** This node's identity. */
   public Identity identity() {
     return material().identity();
   }
@@ -168,17 +167,14 @@ public final class Credentials {
     return states.revision();
   }
 
-  /** The start of the certificate's validity. */
   public Instant notBefore() {
     return material().leaf().getNotBefore().toInstant();
   }
 
-  /** The end of the certificate's validity. */
   public Instant notAfter() {
     return material().leaf().getNotAfter().toInstant();
   }
 
-  /** Whether this time lies within the certificate's validity. */
   public boolean isValidAt(Instant time) {
     return !time.isBefore(notBefore()) && time.isBefore(notAfter());
   }
@@ -210,8 +206,8 @@ public final class Credentials {
   }
 
   /**
-   * Like {@link #context}, but connections also fail as soon as the peer is removed or no longer
-   * allowed. The context creates engines only, no sockets.
+   * Like {@link #context}, but open connections also fail as soon as the peer is removed or no
+   * longer allowed. The context creates engines only, no sockets.
    */
   public SSLContext guardedContext(Predicate<Identity> allowed) {
     return new RevocableSslContext(context(allowed), unlessShutOut(allowed));

@@ -7,8 +7,9 @@ import java.util.stream.Stream;
 import javax.net.ssl.X509TrustManager;
 
 /**
- * Lets an expired client certificate of a trusted root pass the handshake, where TLS could only say
- * "unknown certificate". The server must check the dates itself, and can then say what is wrong.
+ * A trust manager that accepts an expired client certificate if a trusted root signed it. The
+ * server must check the dates itself, and can then report the expiry, whereas a failed handshake
+ * only says "unknown certificate".
  */
 record ExpiryTolerance(X509TrustManager strict) implements X509TrustManager {
   @Override

@@ -20,15 +20,15 @@ public interface ExternalAuthorities {
    */
   ExternalAuthority at(List<String> urls, String roots);
 
-  /** Uses the credentials of this node. */
+  /** Returns a factory whose clients authenticate with these credentials. */
   static ExternalAuthorities of(Credentials credentials) {
     return (urls, roots) -> ExternalAuthority.of(credentials, urls, roots);
   }
 
   /**
-   * The URLs of the external CAs that sign with this root.
+   * Returns the URLs of the configured external CAs that sign with the given root.
    *
-   * @param root PEM of the root wanted
+   * @param root PEM of the root to look for
    * @param current PEM of the swarm's root, the default for external CAs that specify no
    *     certificate
    */

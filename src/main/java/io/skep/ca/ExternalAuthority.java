@@ -24,7 +24,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * A client for an external CA that speaks CFSSL's API over mutual TLS, as SwarmKit uses it. The
- * swarm's root signs both certificates; its key is known to the external CA only.
+ * swarm's root signs the TLS certificates of both sides; only the external CA has the root's key.
  *
  * <p>All methods block, for at most 5 s per URL. Every certificate is checked against its request
  * before it is returned.
@@ -71,11 +71,11 @@ public final class ExternalAuthority {
   }
 
   /**
-   * Has the next root signed by the current one, whose key only the external CA has.
+   * Has the external CA cross-sign the next root with the current root's key.
    *
    * @return PEM of an intermediate certificate
    * @throws SignerUnavailable if no URL gives a valid response
-   * @throws PkiException if the CA refuses, or signs something else than this root
+   * @throws PkiException if the CA refuses, or signs something other than this root
    */
   public String crossSign(String rootPem, String keyPem) {
     String crossSigned = signed(RootRequest.of(rootPem, keyPem));
@@ -115,8 +115,8 @@ public final class ExternalAuthority {
   }
 
   /**
-   * Allows TLS 1.2, since an external CA may not support 1.3. Unlike between nodes, host names are
-   * checked.
+   * Allows TLS 1.2, because an external CA may not support 1.3. Unlike between nodes, host names
+   * are checked.
    */
   private SSLContext context() {
     try {

@@ -37,7 +37,6 @@ public record Identity(ClusterId cluster, NodeId node, NodeRole role) {
         .map(role -> new Identity(new ClusterId(cluster), new NodeId(node), role));
   }
 
-  /** Whether the node is a manager. */
   public boolean isManager() {
     return role == NodeRole.MANAGER;
   }

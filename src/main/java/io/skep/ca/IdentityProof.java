@@ -10,23 +10,22 @@ import java.util.List;
 import java.util.Objects;
 
 /**
- * Shows which node asks for a certificate, where TLS cannot, because its present one has expired or
- * is not valid yet. It says who the node was, and is no credential by itself.
+ * Proves which node requests a certificate when TLS cannot, because the node's current certificate
+ * has expired or is not valid yet. The proof only identifies the node; it grants no access.
  *
- * @param chain PEM: the node's present certificate, followed by the rest of its chain
- * @param signature Base64: of the certificate request, made with that certificate's key
+ * @param chain PEM: the node's current certificate, followed by the rest of its chain
+ * @param signature Base64: the signature of the certificate request by that certificate's key
  */
 public record IdentityProof(String chain, String signature) {
   private static final String PURPOSE = "skep: certify this key for the same node\n";
   private static final int LONGEST_CHAIN = 8;
 
-  /** Checks that a proof from the network is complete. */
   public IdentityProof {
     Objects.requireNonNull(chain, "chain");
     Objects.requireNonNull(signature, "signature");
   }
 
-  /** Signs a request for a new key with the node's present key. */
+  /** Signs a certificate request for a new key with the node's current key. */
   public static IdentityProof of(NodeCertificate present, String request) {
     PrivateKey key = Pem.privateKey(present.key());
     try {
@@ -40,10 +39,10 @@ public record IdentityProof(String chain, String signature) {
   }
 
   /**
-   * Returns who has made this request. Checks all but the dates of the certificates.
+   * Returns the node that signed the request. Does not check the dates of the certificates.
    *
-   * @param roots PEM
-   * @throws PkiException if the chain leads to none of the roots, or the signature is another key's
+   * @param roots PEM of the trusted roots
+   * @throws PkiException if the chain leads to none of the roots, or another key made the signature
    */
   public Identity verify(String request, String roots) {
     List<X509Certificate> certificates = Pem.certificates(chain);

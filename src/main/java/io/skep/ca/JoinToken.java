@@ -12,8 +12,8 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Join tokens as SwarmKit writes them: {@code SWMTKN-1-}, the SHA-256 of the root certificate's PEM
- * in base 36 (50 wide), and 16 random bytes in base 36 (25 wide).
+ * A join token in SwarmKit's format: {@code SWMTKN-1-}, the SHA-256 of the root certificate's PEM
+ * in base 36 (50 digits), and 16 random bytes in base 36 (25 digits).
  */
 public final class JoinToken {
   private static final int DIGEST_WIDTH = 50;
@@ -56,8 +56,8 @@ public final class JoinToken {
   }
 
   /**
-   * The role that this token grants; empty if it matches neither. Always compares with both tokens,
-   * in constant time, so that the duration reveals nothing.
+   * Returns the role whose token equals the presented one; empty if neither does. Always compares
+   * with both tokens, in constant time, so that the duration reveals nothing.
    */
   public static Optional<NodeRole> role(String presented, String worker, String manager) {
     boolean isWorker = same(presented, worker);
@@ -89,7 +89,7 @@ public final class JoinToken {
     return digest;
   }
 
-  /** Whether the token was made for this root certificate (PEM). */
+  /** Whether the token was created for this root certificate (PEM). */
   public boolean fits(String rootCertificate) {
     return same(digest, HexFormat.of().formatHex(Sha256.of(rootCertificate)));
   }
@@ -104,7 +104,6 @@ public final class JoinToken {
     return "0".repeat(width - digits.length()) + digits;
   }
 
-  /** Leaves out the secret. */
   @Override
   public String toString() {
     return "<join token for root " + digest + ">";

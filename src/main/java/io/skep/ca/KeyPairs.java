@@ -13,7 +13,7 @@ import java.security.Signature;
 final class KeyPairs {
   private static final byte[] PROBE = "skep".getBytes(StandardCharsets.US_ASCII);
 
-  /** A join checks the node's pair twice, and the root's pair is the same for every join. */
+  /** Hash of the last pair that matched, cached because each join checks the same pairs again. */
   private static volatile byte[] lastMatch = new byte[0];
 
   private KeyPairs() {}

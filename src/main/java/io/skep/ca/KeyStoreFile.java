@@ -34,10 +34,9 @@ public final class KeyStoreFile {
   /** The entry with the key of the journal's payloads. */
   public static final String JOURNAL = "journal";
 
-  /** The entry with the key by which a manager signs checkpoints of its log. */
+  /** The entry with the key with which a manager signs checkpoints of its log. */
   public static final String SIGNER = "signer";
 
-  /** The name of the file. */
   public static final String FILE = "chest.json";
 
   private static final ObjectMapper MAPPER = new ObjectMapper();
@@ -52,10 +51,9 @@ public final class KeyStoreFile {
     this.lock = lock;
   }
 
-  /** Exactly one of the two fields is set. */
+  /** The file's JSON: the entries in plain text or, if locked, encrypted; never both. */
   private record Form(@Nullable Map<String, byte[]> open, @Nullable Sealed sealed) {}
 
-  /** Whether this directory has a key store. */
   public static boolean exists(Path folder) {
     return Files.exists(folder.resolve(FILE));
   }
@@ -120,7 +118,7 @@ public final class KeyStoreFile {
     return Optional.ofNullable(entries.get(name)).map(byte[]::clone);
   }
 
-  /** Writes this entry; it is on the disk when this returns. */
+  /** Writes this entry; it is on disk when the method returns. */
   public synchronized void write(String name, byte[] value) {
     Map<String, byte[]> next = new TreeMap<>(entries);
     next.put(name, value.clone());

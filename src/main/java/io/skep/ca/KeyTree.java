@@ -38,6 +38,8 @@ final class KeyTree {
 
   /** The position of a tree node: its depth, and the path from the root in the highest bits. */
   private record Place(int depth, long way) {
+
+    /** The ancestor of a leaf at the given depth. */
     static Place above(long leaf, int depth) {
       return new Place(depth, depth == 0 ? 0 : leaf >>> (DEPTH - depth) << (DEPTH - depth));
     }
@@ -47,7 +49,6 @@ final class KeyTree {
 
   private KeyTree() {}
 
-  /** Creates a tree with a random root key. */
   static KeyTree create(SecureRandom random) {
     byte[] root = new byte[KEY_BYTES];
     random.nextBytes(root);
@@ -81,9 +82,7 @@ final class KeyTree {
     return bytes(kept.entrySet());
   }
 
-  /**
-   * The same bytes as base64, in small parts. Only the last has padding, as 3 divides the others.
-   */
+  /** Returns {@link #toBytes} as base64 chunks. A full chunk (300 nodes) needs no padding. */
   Iterator<byte[]> toBase64() {
     return kept.entrySet().stream()
         .gather(Gatherers.windowFixed(300))
@@ -113,7 +112,7 @@ final class KeyTree {
     return Optional.of(derive(key, LEAF));
   }
 
-  /** Destroys the key of a name; false if it was destroyed before. */
+  /** Destroys the key of a name; returns false if it was already destroyed. */
   boolean destroy(String name) {
     long leaf = leaf(name);
     Place from = keptAbove(leaf);

@@ -8,7 +8,6 @@ package io.skep.ca;
  * @param trust PEM: the trusted roots, one or more
  */
 public record NodeCertificate(String key, String chain, String trust) {
-  /** Leaves out the key. */
   @Override
   public String toString() {
     return "NodeCertificate[" + chain + "]";

@@ -25,8 +25,8 @@ import javax.crypto.spec.SecretKeySpec;
  *
  * <p>The keys are not part of the event log. Each manager keeps them in a file of its data
  * directory, encrypted with the swarm's {@link SecretCipher}. A manager destroys a key when it
- * reads the event that removed the object. If a crash interrupts this, it reads the event again at
- * the next start, as it stores no checkpoint of its view before the key is destroyed. Thread-safe.
+ * reads the event that removed the object. After a crash it reads that event again, because it
+ * stores no checkpoint of its state before the key is destroyed. Thread-safe.
  */
 public final class PayloadKeys {
   private static final int NONCE_BYTES = 12;
@@ -37,7 +37,7 @@ public final class PayloadKeys {
   private final SecureRandom random;
   private final KeyTree tree;
 
-  /** Held to change the tree or to save it, so that readers need not wait for the disk. */
+  /** Held to change or save the tree. Readers lock {@code this}, so they never wait for I/O. */
   private final Object writing = new Object();
 
   /** Whether the file may still contain destroyed keys. */
@@ -141,7 +141,7 @@ public final class PayloadKeys {
     }
   }
 
-  /** Writes the file if it has keys that are forgotten. */
+  /** Rewrites the file if it still contains keys that were destroyed in memory. */
   public void flush() throws IOException {
     synchronized (writing) {
       if (unsaved) {
@@ -185,8 +185,8 @@ public final class PayloadKeys {
   }
 
   /**
-   * Overwrites and deletes the previous version. If a save ended before its rename, that is a
-   * second name of the current file, and only the name is deleted.
+   * Overwrites and deletes the previous version of the file. If a save was interrupted before its
+   * rename, the old path is a hard link to the current file, and is only unlinked.
    */
   private static void wipeOld(Path file) throws IOException {
     Path old = old(file);

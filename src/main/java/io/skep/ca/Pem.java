@@ -71,7 +71,7 @@ public final class Pem {
     throw new PkiException("no private key in the PEM text");
   }
 
-  /** Asks for the JDK's name of the algorithm; a search for "ECDSA" would load every provider. */
+  /** Maps EC keys to the JDK's name "EC", because a lookup of "ECDSA" loads every provider. */
   private static JcaPEMKeyConverter converter() {
     return new JcaPEMKeyConverter().setAlgorithmMapping(X9ObjectIdentifiers.id_ecPublicKey, "EC");
   }

@@ -18,22 +18,22 @@ public final class PemContext {
   private PemContext() {}
 
   /**
-   * Creates a context.
+   * Creates a TLS context.
    *
-   * @param roots whom to trust; empty for those that the JDK trusts
-   * @param chain the own certificates; empty for none
-   * @throws PkiException if a text cannot be used
+   * @param roots the trusted root certificates; empty for the JDK's default roots
+   * @param chain this side's certificate chain; empty for none
+   * @throws PkiException if a PEM text is invalid
    */
   public static SSLContext of(String roots, String chain, String key) {
     return of(chain, key, () -> managers(roots, false));
   }
 
-  /** The same for a server that checks itself whether the certificate of a client has expired. */
+  /** Like {@link #of}, but accepts expired client certificates; the server must check dates. */
   public static SSLContext forServer(String roots, String chain, String key) {
     return of(chain, key, () -> managers(roots, true));
   }
 
-  /** The same for a client whose user has turned the verification of the server off. */
+  /** Creates a context for a client whose user has turned off server verification. */
   public static SSLContext trustingAll(String chain, String key) {
     return of(chain, key, () -> new TrustManager[] {new AnyCertificate()});
   }

@@ -8,12 +8,10 @@ import java.io.Serial;
 public final class PkiException extends RuntimeException {
   @Serial private static final long serialVersionUID = 1L;
 
-  /** Without a cause. */
   public PkiException(String message) {
     super(message);
   }
 
-  /** With the exception of the crypto library. */
   public PkiException(String message, Throwable cause) {
     super(message, cause);
   }

@@ -36,7 +36,7 @@ final class RevocableSslEngine extends SSLEngine {
     }
   }
 
-  /** Null during the handshake, when the trust manager does the check. */
+  /** Returns the peer; null during the handshake, when the trust manager does the check. */
   private synchronized @Nullable Identity peer() throws SSLException {
     if (peer == null && engine.getHandshakeStatus() == HandshakeStatus.NOT_HANDSHAKING) {
       try {

@@ -51,7 +51,6 @@ public record RootCa(String certificate, String key, TlsInfo tlsInfo) {
   private static final Duration LEAST_LEFT = Duration.ofDays(365);
   private static final int SERIAL_BITS = 159;
 
-  /** Creates a root CA. */
   public static RootCa create(Instant now, SecureRandom random) {
     try {
       KeyPairGenerator generator = KeyPairGenerator.getInstance("EC");
@@ -88,7 +87,7 @@ public record RootCa(String certificate, String key, TlsInfo tlsInfo) {
   }
 
   /**
-   * Checks a root whose key is not in the swarm, and returns what the API shows of it.
+   * Validates a root whose key the swarm does not have, and returns its TLS info for the API.
    *
    * @throws PkiException if it is not a CA certificate, is not the only one in the text, is not
    *     valid now, or expires too soon
@@ -121,7 +120,7 @@ public record RootCa(String certificate, String key, TlsInfo tlsInfo) {
     }
   }
 
-  /** Whether both texts start with the same certificate, regardless of their formatting. */
+  /** Like {@link #isSame}, but throws {@link PkiException} if a text cannot be read. */
   public static boolean same(String oneCertificate, String otherCertificate) {
     return Pem.first(oneCertificate).equals(Pem.first(otherCertificate));
   }
@@ -199,7 +198,6 @@ public record RootCa(String certificate, String key, TlsInfo tlsInfo) {
     return Base64.getEncoder().encodeToString(bytes);
   }
 
-  /** Leaves out the key. */
   @Override
   public String toString() {
     return "RootCa[" + certificate + "]";

@@ -15,7 +15,7 @@ import org.bouncycastle.operator.OperatorCreationException;
 import org.bouncycastle.operator.jcajce.JcaContentSignerBuilder;
 import org.bouncycastle.pkcs.jcajce.JcaPKCS10CertificationRequestBuilder;
 
-/** Asks an external CA to cross-sign a root, which gives an intermediate certificate. */
+/** Builds the request for an external CA to cross-sign a root certificate. */
 final class RootRequest {
   /** The profile in CFSSL's configuration that may sign CAs; the name is SwarmKit's. */
   private static final String PROFILE = "CA";

@@ -4,9 +4,10 @@ import io.skep.model.NodeId;
 import java.util.List;
 
 /**
- * The swarm's managers and removed nodes, as a manager reports them. Certificates do not tell this.
+ * The swarm's managers and removed nodes, as a manager reports them. Nodes need this list because a
+ * certificate stays valid after its node is demoted or removed.
  *
- * @param index of the last event that removed a node; pass it on to get only later removals
+ * @param index the index of the last node removal; send it in a request to get only later ones
  * @param managers all current managers
  * @param removed the nodes removed since the requested index
  */
@@ -14,7 +15,6 @@ public record Roster(long index, List<NodeId> managers, List<NodeId> removed) {
   /** The initial value, before a manager has reported anything. */
   public static final Roster UNKNOWN = new Roster(0, List.of(), List.of());
 
-  /** Copies the lists. */
   public Roster {
     managers = List.copyOf(managers);
     removed = List.copyOf(removed);

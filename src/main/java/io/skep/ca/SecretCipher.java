@@ -54,12 +54,12 @@ public final class SecretCipher {
     }
   }
 
-  /** Writes what {@link #seal} gives for the text with these parts, without a copy of all. */
+  /** Like {@link #seal(String)}, but streams a text in chunks, so that it is never copied whole. */
   void seal(Iterator<byte[]> parts, OutputStream file) throws IOException {
     try (OutputStream out = Base64.getEncoder().wrap(file)) {
       Cipher cipher = withNewNonce();
       out.write(cipher.getIV());
-      // CipherOutputStream would hide the errors of its last write.
+      // Not a CipherOutputStream, because that would hide the errors of its last write.
       while (parts.hasNext()) {
         out.write(Objects.requireNonNullElse(cipher.update(parts.next()), new byte[0]));
       }

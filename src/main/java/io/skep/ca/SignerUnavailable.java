@@ -8,12 +8,10 @@ import java.io.Serial;
 public final class SignerUnavailable extends RuntimeException {
   @Serial private static final long serialVersionUID = 1L;
 
-  /** Without a cause. */
   public SignerUnavailable(String message) {
     super(message);
   }
 
-  /** With the exception of the connection. */
   public SignerUnavailable(String message, Throwable cause) {
     super(message, cause);
   }

@@ -8,8 +8,8 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * What tells a swarm from all others. A migration chooses it before the swarm exists, so that hosts
- * can wait for the swarm with their tokens.
+ * The ID, root CA and join tokens of a swarm. A migration from Docker Swarm creates them before the
+ * swarm exists, so that hosts can be given their tokens in advance.
  *
  * @param rootCertificate PEM
  * @param rootKey PEM; a secret, like the tokens
@@ -33,12 +33,12 @@ public record SwarmIdentity(
         JoinToken.create(ca.certificate(), random));
   }
 
-  /** Returns the root CA; throws {@link PkiException} if it is none. */
+  /** Returns the root CA; throws {@link PkiException} if the certificate or key is invalid. */
   public RootCa root(Instant now) {
     return RootCa.of(rootCertificate, rootKey, now);
   }
 
-  /** Returns why a client's identity cannot be that of a swarm. No message contains a secret. */
+  /** Returns why this client-supplied identity is invalid, if so. Never quotes a secret. */
   public Optional<String> fault(Instant now) {
     if (Stream.of(id, rootCertificate, rootKey, workerToken, managerToken)
         .anyMatch(field -> field == null)) {
@@ -63,7 +63,6 @@ public record SwarmIdentity(
     }
   }
 
-  /** Leaves out the secrets. */
   @Override
   public String toString() {
     return "<identity of swarm " + id + ">";

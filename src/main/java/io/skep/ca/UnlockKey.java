@@ -20,7 +20,6 @@ public final class UnlockKey {
     this.bytes = bytes;
   }
 
-  /** Creates a random key. */
   public static UnlockKey create(SecureRandom random) {
     byte[] bytes = new byte[BYTES];
     random.nextBytes(bytes);
@@ -45,7 +44,6 @@ public final class UnlockKey {
     return PREFIX + Base64.getEncoder().withoutPadding().encodeToString(bytes);
   }
 
-  /** A cipher that uses this key. */
   SecretCipher vault() {
     return SecretCipher.of(bytes);
   }
@@ -60,7 +58,6 @@ public final class UnlockKey {
     return Arrays.hashCode(bytes);
   }
 
-  /** Leaves out the key. */
   @Override
   public String toString() {
     return "<unlock key>";

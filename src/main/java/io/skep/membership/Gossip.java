@@ -19,11 +19,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Detects which nodes are alive, with Pekko Cluster. Each node runs a separate actor system for
- * this, and joins the seed of its cell, which the leader names. If this node was removed by the
- * others, or has lost the seed, it restarts its actor system and joins again.
+ * Detects which nodes are alive, with Pekko Cluster. The leader splits the nodes into small groups
+ * and names a seed node for each. Each node runs a separate actor system that joins its group's
+ * seed. If the others have removed this node, or it has lost the seed, it restarts that actor
+ * system and joins again.
  *
- * <p>Methods return at once; their work is done on a separate thread.
+ * <p>Methods return immediately; their work is done on a separate thread.
  */
 public final class Gossip implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(Gossip.class);
@@ -77,23 +78,17 @@ public final class Gossip implements AutoCloseable {
             this::tick, tick.toMillis(), tick.toMillis(), TimeUnit.MILLISECONDS);
   }
 
-  /**
-   * The address of this node's gossip, with the actual port. It stays the same after a restart of
-   * the gossip.
-   */
+  /** This node's gossip address, with the actual port, which is kept when gossip restarts. */
   public GossipAddress address() {
     return run.address();
   }
 
-  /** The current liveness of all nodes. Nodes that never joined or have left are not included. */
+  /** The current liveness of all nodes, except those that never joined or have left. */
   public Map<NodeId, Liveness> nodes() {
     return nodes;
   }
 
-  /**
-   * Nodes that are unreachable or have left. Nodes that this one has never seen are not included,
-   * as they may not have joined yet.
-   */
+  /** Nodes that are unreachable or have left. Excludes nodes never seen, which may yet join. */
   public Set<NodeId> missing() {
     Set<NodeId> all = new HashSet<>(left);
     nodes.forEach(
@@ -119,10 +114,7 @@ public final class Gossip implements AutoCloseable {
         });
   }
 
-  /**
-   * Makes this node the seed, because it is the leader. Does nothing if it is already connected to
-   * others.
-   */
+  /** Makes this node the seed. Does nothing if it is already connected to others. */
   public void becomeSeed() {
     submit(() -> seedNode.beSelf(run));
   }
@@ -132,7 +124,7 @@ public final class Gossip implements AutoCloseable {
     submit(() -> seedNode.follow(leader, run));
   }
 
-  /** Leaves the present cluster, and is alone until a seed is named. */
+  /** Leaves the current Pekko cluster, and stays alone until a seed is named. */
   public void startOver() {
     submit(
         () -> {
@@ -142,7 +134,7 @@ public final class Gossip implements AutoCloseable {
         });
   }
 
-  /** There is no known leader, so the address of the seed may be outdated. */
+  /** Forgets the seed. Called when no leader is known, because the address may be outdated. */
   public void seedLost() {
     submit(seedNode::lose);
   }
@@ -161,7 +153,7 @@ public final class Gossip implements AutoCloseable {
   }
 
   /**
-   * Called on threads of the actor system. Uses the latest view at the time when it is processed.
+   * Called on actor threads. Ignores the argument and publishes the view that is latest by then.
    */
   private void seen(MembershipView view) {
     submit(() -> tell(run.view()));
@@ -177,9 +169,7 @@ public final class Gossip implements AutoCloseable {
     }
   }
 
-  /**
-   * The changed nodes, for the log; listing all of thousands of nodes each time would be too much.
-   */
+  /** Returns only the changed nodes, so that the log does not list all nodes each time. */
   private Map<NodeId, String> changes(Map<NodeId, Liveness> now) {
     Map<NodeId, String> changes = new TreeMap<>();
     now.forEach(
@@ -194,10 +184,7 @@ public final class Gossip implements AutoCloseable {
     return changes;
   }
 
-  /**
-   * Called before {@link #nodes} is replaced. After a restart of the gossip, no nodes have been
-   * seen yet.
-   */
+  /** Returns the nodes seen since the last restart that are absent; uses the old {@link #nodes}. */
   private Set<NodeId> gone(Set<NodeId> here, boolean anew) {
     Set<NodeId> gone = new HashSet<>(anew ? Set.of() : left);
     if (!anew) {
@@ -235,7 +222,7 @@ public final class Gossip implements AutoCloseable {
     seedNode.again(run);
   }
 
-  /** Stops without notifying the other nodes, like a crash. For a restart that follows at once. */
+  /** Stops without notifying the other nodes, like a crash. Meant for an immediate restart. */
   public void kill() {
     end(() -> run.end());
   }

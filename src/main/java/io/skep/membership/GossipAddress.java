@@ -2,7 +2,7 @@ package io.skep.membership;
 
 import org.apache.pekko.actor.Address;
 
-/** Host and port of a node's gossip. */
+/** The host and port on which a node listens for gossip. */
 public record GossipAddress(String host, int port) {
   private static final int LARGEST_PORT = 65_535;
 
@@ -36,7 +36,6 @@ public record GossipAddress(String host, int port) {
     }
   }
 
-  /** Returns the same host with another port. */
   GossipAddress withPort(int other) {
     return new GossipAddress(host, other);
   }

@@ -15,12 +15,11 @@ import org.slf4j.LoggerFactory;
 final class GossipInstance {
   private static final Logger LOG = LoggerFactory.getLogger(GossipInstance.class);
 
-  /** The time for the message that this node leaves, which goes to one member at once. */
+  /** How long to wait for the leave message, which is sent to one member immediately. */
   private static final Duration LEAVE = Duration.ofMillis(200);
 
   private static final Duration END = Duration.ofSeconds(4);
 
-  /** Starts a new actor system. */
   @FunctionalInterface
   interface Starter {
     ActorSystem<Object> start(MembershipWatcher.Listener listener);

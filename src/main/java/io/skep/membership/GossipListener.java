@@ -6,8 +6,6 @@ import java.util.Map;
 /** Receives changes of the nodes' liveness. */
 @FunctionalInterface
 public interface GossipListener {
-  /**
-   * The liveness of some nodes has changed. Calls are in order and do not overlap; must not block.
-   */
+  /** Called when liveness has changed. Calls are ordered and never overlap; must not block. */
   void changed(Map<NodeId, Liveness> nodes);
 }

@@ -12,10 +12,7 @@ final class GossipPorts {
 
   private GossipPorts() {}
 
-  /**
-   * Returns the address if its port is free; otherwise logs a warning and returns the same host
-   * with a free port.
-   */
+  /** Returns the address if its port is free; otherwise warns and picks another port. */
   static GossipAddress free(GossipAddress wanted) {
     try {
       return bound(wanted);

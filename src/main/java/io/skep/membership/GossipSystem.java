@@ -63,7 +63,7 @@ final class GossipSystem {
             "pekko.cluster.failure-detector.acceptable-heartbeat-pause", settings.pause());
     Map<String, Object> pace =
         Map.of(
-            // By default the streams to a node that has gone are built anew each second.
+            // By default Pekko restarts the streams to a dead node every second.
             "pekko.remote.artery.advanced.outbound-restart-backoff",
             settings.heartbeat(),
             "pekko.remote.artery.advanced.handshake-retry-interval",

@@ -10,7 +10,7 @@ import org.apache.pekko.cluster.Member;
 import org.apache.pekko.cluster.MemberStatus;
 import org.apache.pekko.cluster.UniqueAddress;
 
-/** The members of the cluster, as seen by this node. */
+/** The members of the Pekko cluster that is used for gossip, as seen by this node. */
 record MembershipView(Map<UniqueAddress, Member> members, Set<UniqueAddress> unreachable) {
   static final MembershipView NOTHING = new MembershipView(Map.of(), Set.of());
 
@@ -43,15 +43,16 @@ record MembershipView(Map<UniqueAddress, Member> members, Set<UniqueAddress> unr
         .anyMatch(each -> each.address().equals(address) && isIn(each) && isReachable(each));
   }
 
-  /** Whether this member has joined, and is not on its way out. */
+  /** Whether this member has joined, and is not leaving or down. */
   boolean holds(UniqueAddress address) {
     Member member = members.get(address);
     return member != null && isIn(member);
   }
 
   /**
-   * Whether this unreachable member holds up the removal of another. Pekko removes none until all
-   * others have seen that it goes, and a restarted node cannot join before its old member has gone.
+   * Whether this unreachable member delays the removal of another. Pekko removes a member only
+   * after all others have seen it leave, and a restarted node cannot join until its old member is
+   * removed.
    */
   boolean holdsUpRemoval(UniqueAddress silent) {
     return holds(silent) && !members.values().stream().allMatch(MembershipView::isIn);
@@ -73,7 +74,7 @@ record MembershipView(Map<UniqueAddress, Member> members, Set<UniqueAddress> unr
         && isReachable(other);
   }
 
-  /** The addresses of this node's members. */
+  /** The addresses of all members that belong to a node. */
   List<Address> addresses(NodeId node) {
     return members.values().stream()
         .filter(each -> node(each).equals(node.value()))

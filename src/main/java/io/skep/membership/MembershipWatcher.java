@@ -21,7 +21,6 @@ import org.apache.pekko.cluster.UniqueAddress;
 
 /** Subscribes to changes of the cluster's members, and passes on the complete state. */
 final class MembershipWatcher extends AbstractBehavior<Object> {
-  /** Receives the members and their reachability. */
   @FunctionalInterface
   interface Listener {
     void seen(Map<UniqueAddress, Member> members, Set<UniqueAddress> unreachable);

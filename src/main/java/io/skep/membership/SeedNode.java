@@ -6,10 +6,7 @@ import org.apache.pekko.actor.Address;
 import org.apache.pekko.cluster.UniqueAddress;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Keeps track of the seed that this node should join, and whether it has lost contact with it. Not
- * thread-safe; used by one thread only.
- */
+/** Tracks the seed node through which this node joins the gossip cluster. Not thread-safe. */
 final class SeedNode {
   private final GossipSettings settings;
   private final Map<UniqueAddress, Long> unreachableSince = new HashMap<>();
@@ -46,7 +43,7 @@ final class SeedNode {
     astraySince = null;
   }
 
-  /** Joins the seed, with a newly started actor system. */
+  /** Joins the seed, or forms a new cluster if this node is the seed. */
   void again(GossipInstance run) {
     astraySince = null;
     Address to = leader;
@@ -57,7 +54,7 @@ final class SeedNode {
     }
   }
 
-  /** Whether the leader's address has been missing from the members for too long. */
+  /** Whether the seed has not been a reachable member for too long. */
   boolean isAstray(GossipInstance run) {
     Address to = leader;
     if (to == null || !run.hasJoined() || run.view().reaches(to)) {
@@ -74,7 +71,7 @@ final class SeedNode {
   }
 
   /**
-   * On the leader: removes members whose node has joined again at another address, and those that
+   * On the seed: removes members whose node has joined again at another address, and those that
    * have been unreachable for too long.
    */
   void tidy(GossipInstance run) {

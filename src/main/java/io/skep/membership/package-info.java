@@ -1,7 +1,4 @@
-/**
- * Detects which nodes are alive, by gossip among all nodes. Decisions based on this are made
- * elsewhere.
- */
+/** Detects by gossip which nodes are alive. Decisions based on that are made elsewhere. */
 @NullMarked
 package io.skep.membership;
 

@@ -5,13 +5,14 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The addresses that an operator gives with {@code skep move}.
+ * The new addresses of a node, as an operator gives them with {@code skep move}.
  *
- * @param advertised null to keep it
- * @param dataPath null to keep it, or to move it with the advertised address if it is the same
+ * @param advertised null to keep the advertised address
+ * @param dataPath null to keep the data path address, or to change it along with the advertised
+ *     address if both are equal
  */
 public record AddressMove(@Nullable Given advertised, @Nullable Given dataPath) {
-  /** An IP address, and how it was given. */
+  /** An IP address, and whether it was given literally or as the name of an interface. */
   public record Given(String address, AddressSource source) {}
 
   /**
@@ -40,13 +41,12 @@ public record AddressMove(@Nullable Given advertised, @Nullable Given dataPath) 
     }
   }
 
-  /** The state after the move. */
   public SwarmState applyTo(SwarmState state) {
     SwarmState next = advertised == null ? state : state.at(advertised.address());
     return dataPath == null ? next : AddressUse.DATA_PATH.set(next, dataPath.address());
   }
 
-  /** The sources of those addresses of the state after the move that the move has given. */
+  /** Returns the source of each address in the new state that this move has set. */
   public Map<AddressUse, AddressSource> sources(SwarmState after) {
     Map<AddressUse, AddressSource> sources = new EnumMap<>(AddressUse.class);
     for (AddressUse use : AddressUse.values()) {

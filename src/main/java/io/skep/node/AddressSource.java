@@ -10,51 +10,45 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Where one of a node's addresses comes from, and so which address replaces it when the host loses
- * it. Pure.
+ * How one of a node's addresses was chosen, which decides its replacement if the host loses it.
  *
  * @param device the interface that was named, or that had the address; empty if not known
  * @param seen the address when the host last had it; empty if it never had, as behind NAT
- * @param others the other addresses that the interface had then
+ * @param others the other addresses that the interface had at that time
  */
 public record AddressSource(Kind kind, String device, String seen, List<String> others) {
   /** How long an address must be missing before a new one of its interface replaces it. */
   static final Duration BRIEFLY = Duration.ofSeconds(2);
 
   /**
-   * The same for any other address. Interfaces and their addresses come up one by one at boot, so
-   * the first that is there need not be the right one.
+   * The delay before any other address may replace it. Interfaces and their addresses come up one
+   * by one at boot, so the first to appear need not be the right one.
    */
   static final Duration FOR_LONG = Duration.ofSeconds(30);
 
-  /** An address that the operator has given. */
+  /** An IP address that the operator has given; it is never replaced. */
   public static final AddressSource FIXED = new AddressSource(Kind.FIXED, "", "", List.of());
 
-  /** An address that the node has chosen. */
+  /** An address that the node has chosen itself. */
   public static final AddressSource DETECTED = new AddressSource(Kind.DETECTED, "", "", List.of());
 
-  /** The names are stored. */
+  /** Given as an IP address, given as an interface name, or detected. Stored by name. */
   public enum Kind {
     FIXED,
     INTERFACE,
     DETECTED
   }
 
-  /** Copies the list. */
   public AddressSource {
     others = List.copyOf(others);
   }
 
-  /**
-   * The source of an address that the operator has given.
-   *
-   * @param device the interface by whose name it was given; null for an IP address
-   */
+  /** The source of an address given by this interface name, or, if null, as an IP address. */
   public static AddressSource given(@Nullable String device) {
     return device == null ? FIXED : new AddressSource(Kind.INTERFACE, device, "", List.of());
   }
 
-  /** Records where the host has the address, if it has it. */
+  /** Returns a copy that records the address's current interface, if the host has the address. */
   AddressSource seenOn(InterfaceAddresses host, String address) {
     InetAddress own = InetAddress.ofLiteral(address);
     return host.deviceOf(own)
@@ -73,16 +67,16 @@ public record AddressSource(Kind kind, String device, String seen, List<String> 
         .orElse(this);
   }
 
-  /** Whether the host should have the address. One that was given may be that of a NAT router. */
+  /** Whether the host should have the address. A fixed one never seen may be a NAT router's. */
   boolean expects(String address) {
     return kind != Kind.FIXED || seen.equals(address);
   }
 
   /**
-   * The address to use instead of one that is missing; empty to go on waiting. It is of the same IP
-   * version, because the other nodes may lack the other one.
+   * Returns the address to use instead of a missing one; empty to keep waiting. The IP version
+   * stays the same, because the other nodes may not support the other version.
    *
-   * @param routed the address from which the host reaches its swarm now
+   * @param routed the local address from which the host currently reaches its swarm
    */
   Optional<String> replacement(
       String address,

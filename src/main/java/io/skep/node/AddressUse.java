@@ -2,16 +2,16 @@ package io.skep.node;
 
 import java.util.Optional;
 
-/** What a node uses an address of its host for. The names are stored. */
+/** The purposes for which a node uses an address of its host. Stored by name. */
 public enum AddressUse {
-  /** Other nodes reach this one there. */
+  /** The address that other nodes connect to. */
   ADVERTISED,
-  /** The node's ports are opened there. */
+  /** The address that the node's ports are bound to. */
   LISTEN,
-  /** The traffic of containers arrives there. */
+  /** The address that receives the containers' overlay traffic. */
   DATA_PATH;
 
-  /** The address without a port; empty if the node has none of its own for this use. */
+  /** Returns the address without a port; empty if the node has no specific one for this use. */
   Optional<String> in(SwarmState state) {
     return switch (this) {
       case ADVERTISED -> Optional.of(state.advertiseAddress());

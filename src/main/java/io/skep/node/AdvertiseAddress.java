@@ -28,7 +28,6 @@ public final class AdvertiseAddress {
     }
   }
 
-  /** An address and a port. */
   public record HostPort(String host, int port) {
     @Override
     public String toString() {
@@ -54,10 +53,7 @@ public final class AdvertiseAddress {
         parsed.port());
   }
 
-  /**
-   * The address to advertise: the given one, else the listen address if it is a specific one, else
-   * the host's only address.
-   */
+  /** Returns the given address, else a specific listen address, else the host's only address. */
   public static HostPort advertise(
       @Nullable String given, @Nullable String byDefault, HostPort listen) throws Unusable {
     String wanted = given == null || given.isEmpty() ? byDefault : given;
@@ -105,7 +101,7 @@ public final class AdvertiseAddress {
     throw new Unusable("invalid port: " + text + " (expected: 0 to 65535)");
   }
 
-  /** Where an address comes from that is given as {@code host[:port]}, or not given. */
+  /** Classifies a {@code host[:port]} option as an IP address, an interface name, or absent. */
   public static AddressSource source(@Nullable String given) throws Unusable {
     if (given == null || given.isEmpty()) {
       return AddressSource.DETECTED;
@@ -114,19 +110,18 @@ public final class AdvertiseAddress {
     return AddressSource.given(host.isEmpty() || literal(host).isPresent() ? null : host);
   }
 
-  /** The address that a host is itself; empty for one that needs a zone, and for a name. */
+  /** Parses an IP literal; empty for a name, and for an IPv6 address that needs a zone. */
   public static Optional<InetAddress> literal(String host) {
     return Optional.of(AddressText.withoutZone(host))
         .filter(plain -> !plain.contains("%"))
         .flatMap(AddressText::parse);
   }
 
-  /** Whether this is the wildcard address. */
   public static boolean isAny(String host) {
     return AddressText.parse(host).filter(InetAddress::isAnyLocalAddress).isPresent();
   }
 
-  /** The IP address that a host stands for, which is one itself or the name of an interface. */
+  /** Resolves an IP literal or the name of an interface to an IP address. */
   public static Optional<String> ipOf(String host) {
     try {
       Optional<InetAddress> literal = literal(host);
@@ -157,8 +152,8 @@ public final class AdvertiseAddress {
   }
 
   /**
-   * The only IPv4 address, or without any the only lasting IPv6 address. Docker's client knows the
-   * errors by their first words, and adds the option to use.
+   * Returns the only IPv4 address or, if there is none, the only permanent IPv6 address. Docker's
+   * client recognizes the errors by their first words, and adds the option to use.
    */
   static String onlyOne(List<Entry> usable) throws Unusable {
     List<Entry> own =

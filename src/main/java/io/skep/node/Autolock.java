@@ -32,10 +32,7 @@ public final class Autolock implements AutoCloseable {
     apply();
   }
 
-  /**
-   * Applies the setting of the current view, not of an event: two threads may run this in any
-   * order.
-   */
+  /** Reads the setting from the current state, not an event, because threads run in any order. */
   private synchronized void apply() {
     Versioned<Cluster> cluster = live.current().cluster();
     if (cluster == null) {

@@ -8,23 +8,18 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
 
-/** Says that a file of a swarm's directory is damaged, and how this node gets back without it. */
+/** Builds the error for a damaged file in a node's swarm directory, with recovery steps. */
 public final class DamagedFiles {
   private DamagedFiles() {}
 
-  /**
-   * Returns an error of one line.
-   *
-   * @param swarm the swarm's directory
-   * @param what what is wrong with the file, in a few words
-   */
+  /** Returns a one-line error; {@code problem} says in a few words what is wrong with the file. */
   public static StartupException error(Path swarm, Path file, String what) {
     String damage = "%s is damaged (%s). ".formatted(file, what.replaceAll("\\s+", " "));
     return new StartupException(
         damage + remedy(swarm) + " See \"A file is damaged\" in docs/troubleshooting.md.");
   }
 
-  /** The same for a file that does not parse. An error of permissions is no damage. */
+  /** Returns the error for a file that cannot be read. A permission error is not damage. */
   static StartupException error(Path swarm, Path file, Exception failure) {
     Throwable cause = failure instanceof UncheckedIOException io ? io.getCause() : failure;
     if (cause instanceof AccessDeniedException) {
@@ -41,8 +36,8 @@ public final class DamagedFiles {
   }
 
   /**
-   * Nothing is deleted. The old node is removed last, or its tasks would start elsewhere without
-   * the volumes of this host.
+   * Returns the recovery steps for this node's role. They delete nothing, and remove the old node
+   * last, because its tasks would otherwise start elsewhere without the volumes of this host.
    */
   private static String remedy(Path swarm) {
     String setAside = "\"mv -T %1$s %1$s.damaged\"".formatted(swarm);
@@ -75,14 +70,14 @@ public final class DamagedFiles {
     };
   }
 
-  /** Workers look for their manager where it was. */
+  /** Returns the options that keep the manager's old address, where the workers look for it. */
   private static String addresses(SwarmState state) {
     return state.listenPort() == AdvertiseAddress.DEFAULT_PORT
         ? "--advertise-addr " + state.advertised()
         : "--advertise-addr " + state.advertised() + " --listen-addr " + state.listenAddress();
   }
 
-  /** The size of the Raft group as this manager knew it last; 0 if that is lost too. */
+  /** The last known size of the Raft group; 0 if that cannot be read either. */
   private static int managers(Path swarm) {
     try {
       return RaftJournal.members(JournalPlace.folder(swarm));

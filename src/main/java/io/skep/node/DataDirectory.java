@@ -72,8 +72,8 @@ public final class DataDirectory implements AutoCloseable {
   }
 
   /**
-   * Only opening the file tells, as a failed ext4 disk still calls it writable. Missing permissions
-   * do not count, as they are a mistake of the installation.
+   * Tries to open the file for writing, because a failed ext4 disk still reports it as writable.
+   * Missing permissions do not count, because they are an installation mistake.
    */
   private static boolean isOnReadOnlyDisk(Path file) throws IOException {
     try (FileChannel _ = FileChannel.open(file, StandardOpenOption.WRITE)) {
@@ -86,8 +86,8 @@ public final class DataDirectory implements AutoCloseable {
   }
 
   /**
-   * A worker must start on a disk that has become read-only, to stop its tasks and say what is
-   * wrong. There it can only get a shared lock, which still keeps out a daemon that could write.
+   * Takes a shared lock, the only kind possible on a read-only disk; it still keeps out a daemon
+   * that could write. A worker must start on such a disk, to stop its tasks and report the problem.
    */
   private static DataDirectory lockReadOnly(Path root) throws IOException {
     FileChannel file = FileChannel.open(root.resolve("skep.lock"), StandardOpenOption.READ);
@@ -98,7 +98,7 @@ public final class DataDirectory implements AutoCloseable {
     return new DataDirectory(root, file);
   }
 
-  /** Overwrites the old id, which needs no space. The lock holds without it, too. */
+  /** Overwrites the old pid in place, which works on a full disk. The lock holds without it. */
   private static void notePid(FileChannel file) {
     byte[] pid = Long.toString(ProcessHandle.current().pid()).getBytes(StandardCharsets.UTF_8);
     try {

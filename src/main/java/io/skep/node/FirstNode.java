@@ -17,11 +17,11 @@ import java.security.SecureRandom;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** The only node of a swarm that is new or restored. */
+/** Creates the state and certificate of the first manager of a new or restored swarm. */
 public final class FirstNode {
   private FirstNode() {}
 
-  /** The initial state of the only manager of this swarm. Chooses free ports. */
+  /** Returns the manager's initial state, with free ports for Raft and gossip. */
   public static SwarmState state(
       ClusterId cluster,
       AdvertiseAddress.HostPort listen,
@@ -43,7 +43,7 @@ public final class FirstNode {
         dataPath);
   }
 
-  /** Creates the credentials of a swarm's first node. */
+  /** Signs the manager's certificate with the root CA, and writes it to the key store. */
   public static void certify(
       SwarmSpec spec,
       SwarmState state,

@@ -14,28 +14,30 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** The addresses at which other hosts can reach this one, at one moment. */
+/** A snapshot of the addresses of this host's network interfaces. */
 public record InterfaceAddresses(List<Entry> all) {
-  /** Java does not tell the flags of IPv6 addresses. */
+  /** Read directly, because Java does not expose the flags of IPv6 addresses. */
   private static final Path IPV6_FLAGS = Path.of("/proc/net/if_inet6");
 
+  /** IFA_F_TEMPORARY and IFA_F_DEPRECATED of linux/if_addr.h. */
   private static final int TEMPORARY_OR_DEPRECATED = 0x01 | 0x20;
+
+  /** IFA_F_DADFAILED and IFA_F_TENTATIVE. */
   private static final int DUPLICATE_OR_TENTATIVE = 0x08 | 0x40;
 
   /**
    * An address of a network interface.
    *
-   * @param address without a zone
+   * @param address without an IPv6 zone
    * @param expires whether it is a temporary or deprecated IPv6 address
    */
   public record Entry(String device, InetAddress address, boolean expires) {}
 
-  /** Copies the list. */
   public InterfaceAddresses {
     all = List.copyOf(all);
   }
 
-  /** Reads the interfaces. Leaves out link-local addresses, and those that cannot be bound yet. */
+  /** Reads the interfaces. Skips link-local addresses and those that cannot be bound yet. */
   public static InterfaceAddresses read() throws IOException {
     Map<String, Integer> flags = ipv6Flags();
     List<Entry> all = new ArrayList<>();
@@ -62,7 +64,7 @@ public record InterfaceAddresses(List<Entry> all) {
     return flags;
   }
 
-  /** The address that the name of an interface stands for: an IPv4 address, if it has one. */
+  /** Returns the preferred address of an interface: IPv4 first, then one that does not expire. */
   public Optional<InetAddress> ofInterface(String device) {
     return all.stream()
         .filter(each -> each.device().equals(device))

@@ -13,12 +13,15 @@ import java.util.Map;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Where a manager keeps its swarm's events: what the settings select, and what is recorded. */
+/**
+ * The location of a manager's event journal: the built-in Raft journal or a Cassandra keyspace. It
+ * is recorded in the swarm's directory, so that settings that select another one are refused.
+ */
 public final class JournalPlace {
   /** The file in the swarm's directory that records which journal the swarm uses. */
   private static final String KEPT = "journal.place";
 
-  /** The {@link #place} of events on the managers' own disks. */
+  /** The location of the built-in journal, which is on the managers' own disks. */
   public static final String RAFT = "raft";
 
   private static final String CASSANDRA = "cassandra, keyspace ";
@@ -47,20 +50,18 @@ public final class JournalPlace {
     return isInCassandra(all) ? CassandraConfig.over(bootstrap(swarm).withFallback(raft)) : raft;
   }
 
-  /** Only a new swarm may start with an empty keyspace. */
+  /** Allows an empty Cassandra keyspace only while the swarm is being created or joined. */
   private static Config bootstrap(Path swarm) {
     return ConfigFactory.parseMap(
         Map.of(CassandraConfig.JOURNAL + ".may-found", !SwarmState.isIn(swarm)));
   }
 
-  /**
-   * The journal that the settings select, as a text that is the same on all managers of the swarm.
-   */
+  /** Returns the location that the settings select, as text that is equal on all managers. */
   public static String place(Config all) {
     return isInCassandra(all) ? CASSANDRA + CassandraConfig.of(all).keyspace() : RAFT;
   }
 
-  /** Whether this {@link #place} is a keyspace. */
+  /** Whether a location is a Cassandra keyspace. */
   public static boolean isCassandra(String place) {
     return place.startsWith(CASSANDRA);
   }
@@ -70,7 +71,7 @@ public final class JournalPlace {
     return ConfigFactory.parseMap(Map.of("skep.journal", "cassandra")).withFallback(all);
   }
 
-  /** The {@link #place} of the events of the swarm in this directory. */
+  /** Returns the location recorded in a swarm's directory; {@link #RAFT} if there is none. */
   public static String recorded(Path swarm) throws IOException {
     Path kept = swarm.resolve(KEPT);
     return Files.exists(kept)
@@ -78,17 +79,15 @@ public final class JournalPlace {
         : RAFT;
   }
 
-  /** Records where the events of the swarm in this directory are. */
+  /** Records the location in a swarm's directory. */
   public static void record(Path swarm, String place) throws IOException {
     AtomicFile.replace(
         swarm.resolve(KEPT), (place + "\n").getBytes(StandardCharsets.UTF_8), AtomicFile.PRIVATE);
   }
 
   /**
-   * Throws if the settings select another journal than the swarm uses. With a different journal
-   * this manager would have its own, separate state.
-   *
-   * @param swarms the {@link #place} of the swarm's events
+   * Throws if the settings select another journal than the swarm uses, because this manager would
+   * then have its own, separate state.
    */
   public static void requireSame(String swarms, Config all) {
     if (!swarms.equals(place(all))) {
@@ -101,10 +100,7 @@ public final class JournalPlace {
     }
   }
 
-  /**
-   * Compares the settings with the journal recorded in this directory, or records it if there is
-   * none.
-   */
+  /** Compares the settings with the recorded location, or records it if there is none. */
   private static void requireSame(Path swarm, Config all) throws IOException {
     Path kept = swarm.resolve(KEPT);
     String recorded = recorded(swarm);
@@ -127,26 +123,25 @@ public final class JournalPlace {
     return all.getString("skep.journal").equalsIgnoreCase(JournalKind.CASSANDRA.name());
   }
 
-  /** The journal's directory. */
   public static Path folder(Path swarm) {
     return swarm.resolve("journal");
   }
 
   /**
-   * Deletes the journal of a node that is no longer a manager, or not yet. The swarm may have moved
-   * to another one when it becomes a manager again.
+   * Deletes the journal and its recorded location on a node that is not a manager, because the
+   * swarm may use another journal by the time the node is promoted.
    */
   public static void delete(Path swarm) throws IOException {
     Directories.delete(folder(swarm));
     Files.deleteIfExists(swarm.resolve(KEPT));
   }
 
-  /** The directory of a copy in progress; an interrupted one leaves it behind. */
+  /** The work directory of a journal copy, backup or restore; an interruption leaves it behind. */
   public static Path unfinished(Path swarm) {
     return swarm.resolve("journal.copy");
   }
 
-  /** Records the place at the first start, and checks it at every later one. */
+  /** Records the location at the first start, and checks it at every later start. */
   public static void keepPlace(Path swarm, Config all) {
     try {
       requireSame(swarm, all);

@@ -25,7 +25,6 @@ import org.slf4j.LoggerFactory;
 public record ListenPorts(String bindHost, int raft, int gossip) {
   private static final Logger LOG = LoggerFactory.getLogger(ListenPorts.class);
 
-  /** Chooses free ports. */
   public static ListenPorts choose(AdvertiseAddress.HostPort listen, String advertised)
       throws IOException {
     String host = bindHost(listen.host(), advertised);
@@ -35,7 +34,7 @@ public record ListenPorts(String bindHost, int raft, int gossip) {
         host, free(host, wanted.raft(), others), free(host, wanted.gossip(), others));
   }
 
-  /** Returns the state of a new manager with a Raft port that is free now. */
+  /** Returns the state of a new manager with a Raft port that is currently free. */
   public static SwarmState withFreeRaftPort(SwarmState state) throws IOException {
     IntStream others =
         new NodePorts(state.listenPort()).others().filter(port -> port != state.gossipPort());
@@ -54,10 +53,7 @@ public record ListenPorts(String bindHost, int raft, int gossip) {
     }
   }
 
-  /**
-   * The advertised address, if the node is to listen on all addresses and this host has it;
-   * otherwise the listen address.
-   */
+  /** Narrows a wildcard listen address to the advertised address, if this host has that address. */
   static String bindHost(String listenHost, String advertised) {
     try {
       boolean any = InetAddress.getByName(listenHost).isAnyLocalAddress();

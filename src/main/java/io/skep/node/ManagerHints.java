@@ -7,11 +7,11 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
 
 /**
- * Control addresses at which managers may be, besides those in the swarm's own data, which a
- * renumbering outdates. They are only tried: certificates decide who is a manager. Thread-safe.
+ * Extra addresses at which to look for managers, in case the addresses in the swarm's own state are
+ * outdated. They are only hints: certificates decide who is a manager. Thread-safe.
  */
 public final class ManagerHints {
-  /** For messages about managers that do not answer. */
+  /** Advice to append to messages about unreachable managers. */
   public static final String ADVICE =
       "If managers have new addresses, run \"skep move --manager ADDRESS\" here with one of them;"
           + " see \"Renumber a swarm\" in docs/nodes.md.";
@@ -30,12 +30,11 @@ public final class ManagerHints {
     discovered = List.copyOf(addresses);
   }
 
-  /** Notes the address that a manager has named as its own. */
+  /** Records the address that a manager has announced for itself. */
   public void announce(NodeId manager, String address) {
     announced.put(manager, address);
   }
 
-  /** The addresses that managers have named as their own. */
   public List<String> announced() {
     return List.copyOf(announced.values());
   }

@@ -25,8 +25,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * The keys that this node stores: its own and, on managers, those shared by all managers.
  *
- * <p>The cipher's key encrypts secret values within events, the journal's key encrypts the events
- * themselves.
+ * <p>The vault key encrypts secret values within events, the journal key encrypts the events
+ * themselves, and each secret and config has a payload key of its own.
  */
 public final class NodeKeys {
   private static final int BYTES = 32;
@@ -40,7 +40,6 @@ public final class NodeKeys {
     this.keyStore = keyStore;
   }
 
-  /** The directory of the key store. */
   static Path folder(Path swarm) {
     return swarm.resolve("keys");
   }
@@ -90,8 +89,8 @@ public final class NodeKeys {
   }
 
   /**
-   * Creates the keys of a swarm that is restored from this one, in a new directory. It can read
-   * what the old one has encrypted, but has its own key for events.
+   * Creates the keys of a swarm that is restored from this one, in a new directory. The vault and
+   * payload keys are copied, so that old secrets stay readable; the journal key is new.
    */
   public NodeKeys forRestored(Path swarm, SecureRandom random) throws IOException {
     NodeKeys next = empty(swarm);
@@ -121,11 +120,7 @@ public final class NodeKeys {
     payloads = null;
   }
 
-  /**
-   * The shared keys to send to a new manager.
-   *
-   * @param journal where the swarm stores its events, see {@code JournalOpening#place}
-   */
+  /** Returns the keys to send to a new manager, along with the location of the swarm's journal. */
   public Shared shared(String journal) {
     try {
       return new Shared(
@@ -147,15 +142,12 @@ public final class NodeKeys {
     return SecretCipher.of(read(KeyStoreFile.VAULT));
   }
 
-  /** Encrypts and decrypts with the swarm's cipher and with the keys of secrets and configs. */
+  /** Returns the cipher for secrets and configs, which uses the vault key and the payload keys. */
   public SwarmSecretBox box() throws IOException {
     return new SwarmSecretBox(vault(), payloads());
   }
 
-  /**
-   * Returns the same instance every time, so that keys destroyed in it are not sent to new
-   * managers.
-   */
+  /** Always returns the same instance, so that destroyed keys are not sent to new managers. */
   private synchronized PayloadKeys payloads() throws IOException {
     PayloadKeys open = payloads;
     if (open == null) {
@@ -165,7 +157,7 @@ public final class NodeKeys {
     return open;
   }
 
-  /** New keys in the place of lost ones would leave all secrets and configs unreadable. */
+  /** Refuses to re-create a lost file, because new keys cannot decrypt secrets and configs. */
   private PayloadKeys openPayloads() throws IOException {
     SecretCipher vault = vault();
     if (Files.notExists(payloadFile()) && DataDirectory.hasRun(swarm())) {
@@ -178,7 +170,7 @@ public final class NodeKeys {
     }
   }
 
-  /** Destroys the keys of these objects, whose content is then known to be lost. */
+  /** Destroys the payload keys of these objects, which marks their content as lost. */
   public void destroyPayloads(Collection<String> objects) throws IOException {
     payloads().destroy(objects);
   }
@@ -187,7 +179,9 @@ public final class NodeKeys {
     return folder.resolve("payload.keys");
   }
 
-  /** This manager's own key for checkpoints of the log; created with this name if there is none. */
+  /**
+   * Returns this manager's key for signing log checkpoints; creates one with this name if needed.
+   */
   public synchronized SignerKey signer(String name) {
     byte[] known = keyStore.read(KeyStoreFile.SIGNER).orElse(null);
     if (known != null) {
@@ -218,10 +212,7 @@ public final class NodeKeys {
     return keyStore;
   }
 
-  /**
-   * Locks the key store with this unlock key, which is encrypted with the swarm's cipher; null
-   * removes the lock.
-   */
+  /** Locks the key store with an unlock key that the vault key has encrypted; null unlocks it. */
   public void lock(@Nullable Sealed key) {
     keyStore.lockWith(key == null ? null : unlockKey(key));
   }
@@ -241,18 +232,17 @@ public final class NodeKeys {
   /**
    * The keys shared by all managers.
    *
-   * @param vault key of the cipher, 32 bytes
-   * @param journal key of the journal, 32 bytes
+   * @param vault the vault key, 32 bytes
+   * @param journal the journal key, 32 bytes
    * @param payloads the keys of all existing secrets and configs, see {@link
    *     io.skep.ca.PayloadKeys#exported}
-   * @param at where the swarm stores its events; a new manager must use the same journal
+   * @param at the location of the swarm's journal, which a new manager must also use
    */
   @SuppressWarnings("ArrayRecordComponent") // instances are never compared
   public record Shared(byte[] vault, byte[] journal, String payloads, String at) {
-    /** The largest size in a response or a backup; each removed secret adds about 2.7 KB. */
+    /** The maximum size in a response or a backup; each removed secret adds about 2.7 KB. */
     public static final int MOST_BYTES = 1 << 30;
 
-    /** Leaves out the keys. */
     @Override
     public String toString() {
       return "Shared[not shown]";

@@ -21,9 +21,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Checks that the addresses of this node still belong to its host, and finds those that replace
- * them. Keeps their {@link AddressSource sources} beside the {@link SwarmState}, whose file earlier
- * releases read only without further fields. Thread-safe.
+ * Checks that this node's addresses still belong to its host, and finds replacements for lost ones.
+ * Their {@link AddressSource sources} are stored in a separate file, because earlier releases
+ * reject unknown fields in the file of {@link SwarmState}. Thread-safe.
  */
 public final class OwnAddress {
   private static final Logger LOG = LoggerFactory.getLogger(OwnAddress.class);
@@ -32,27 +32,23 @@ public final class OwnAddress {
 
   private static final String FILE = "addresses.json";
 
-  /** The file in which earlier releases have the advertised address that the host last had. */
+  /** The file in which earlier releases stored the advertised address that the host last had. */
   private static final String SEEN = "address.seen";
 
-  /** The file that exists until the managers know about a new address. */
+  /** A marker file that exists until the managers know about a new address. */
   private static final String MOVED = "address.moved";
 
   private final Path folder;
   private volatile Stored stored;
 
-  /**
-   * The content of the file.
-   *
-   * @param managers control addresses that the operator has given
-   */
+  /** The file's JSON; {@code managers} are control addresses that the operator has given. */
   record Stored(Map<AddressUse, AddressSource> sources, List<String> managers) {
     Stored {
       sources = Map.copyOf(sources);
       managers = List.copyOf(managers);
     }
 
-    /** An address of unknown origin is fixed, because the operator may have given it. */
+    /** An address of unknown origin counts as fixed, because the operator may have given it. */
     AddressSource of(AddressUse use) {
       return sources.getOrDefault(use, AddressSource.FIXED);
     }
@@ -107,12 +103,12 @@ public final class OwnAddress {
     }
   }
 
-  /** Records where these addresses come from. */
+  /** Stores how these addresses were chosen. */
   public synchronized void choose(Map<AddressUse, AddressSource> sources) throws IOException {
     store(sources, stored.managers());
   }
 
-  /** Records the addresses that this host has, and their interfaces. */
+  /** Records which of the node's addresses the host currently has, and on which interfaces. */
   public synchronized void note(SwarmState state) {
     try {
       InterfaceAddresses host = InterfaceAddresses.read();
@@ -128,14 +124,14 @@ public final class OwnAddress {
     }
   }
 
-  /** The uses whose address this host should have, and has not. */
+  /** Returns the uses whose address this host should have but does not. */
   public List<AddressUse> missing(SwarmState state) {
     return Stream.of(AddressUse.values())
         .filter(use -> use.in(state).filter(it -> isMissing(use, it)).isPresent())
         .toList();
   }
 
-  /** A listen address is never that of a NAT router. */
+  /** A listen address must always be local; the others may belong to a NAT router. */
   private boolean isMissing(AddressUse use, String address) {
     return (use == AddressUse.LISTEN || stored.of(use).expects(address)) && !isHere(address);
   }
@@ -172,10 +168,10 @@ public final class OwnAddress {
   }
 
   /**
-   * The state with replacements for those missing addresses that have one.
+   * Returns the state with each missing address replaced, if a replacement is available.
    *
-   * @param missing for how long they have been missing
-   * @param routed the address from which the host reaches its swarm now
+   * @param missing how long the addresses have been missing
+   * @param routed the local address from which the host currently reaches its swarm
    */
   public SwarmState followed(
       SwarmState state, Duration missing, Supplier<Optional<InetAddress>> routed)
@@ -195,7 +191,6 @@ public final class OwnAddress {
     return stored.managers();
   }
 
-  /** Replaces the {@link #givenManagers}. */
   public void giveManagers(List<String> managers) throws IOException {
     store(Map.of(), managers);
   }

@@ -10,7 +10,6 @@ import java.util.Locale;
 public final class PortRefused extends RuntimeException {
   private static final long serialVersionUID = 1L;
 
-  /** Creates the exception; the reason is taken from the root cause. */
   public PortRefused(String asked, InetSocketAddress tried, Throwable cause) {
     super(
         "manager stopped: failed to listen on remote API address: listen tcp "

@@ -4,12 +4,10 @@ package io.skep.node;
 public final class StartupException extends RuntimeException {
   private static final long serialVersionUID = 1L;
 
-  /** Without a cause. */
   public StartupException(String message) {
     super(message);
   }
 
-  /** With a cause. */
   public StartupException(String message, Throwable cause) {
     super(message, cause);
   }

@@ -9,8 +9,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A second copy of {@code state.json}, which replaces the first if that is damaged or gone. A node
- * cannot find its swarm without the file, although all its data may be whole.
+ * A second copy of {@code state.json}, which replaces the first if that is damaged or missing. A
+ * node cannot find its swarm without the file, even if all its other data is intact.
  */
 final class StateCopy {
   private static final Logger LOG = LoggerFactory.getLogger(StateCopy.class);
@@ -18,7 +18,7 @@ final class StateCopy {
 
   private StateCopy() {}
 
-  /** Makes both files the same. Call it while no daemon uses the directory. */
+  /** Restores the file from its copy, or updates the copy. No daemon may use the directory. */
   static void repair(Path swarm) {
     if (Files.exists(swarm.resolve(SwarmState.LEFT))) {
       return;
@@ -39,14 +39,14 @@ final class StateCopy {
   }
 
   /**
-   * An earlier release changes the role without the copy. A member without its journal would found
-   * a second Raft group.
+   * Rejects a copy that says "Raft member" when there is no journal, because the node would start a
+   * second Raft group. Such a copy is stale: earlier releases change the role without updating it.
    */
   private static boolean fits(SwarmState copy, Path swarm) {
     return !copy.member() || Files.exists(JournalPlace.folder(swarm));
   }
 
-  /** Copies the file after it has changed. If that fails, no outdated copy stays. */
+  /** Updates the copy after the file has changed. On failure, no outdated copy remains. */
   static void keep(Path swarm) {
     Path copy = swarm.resolve(COPY);
     try {
@@ -58,7 +58,7 @@ final class StateCopy {
     }
   }
 
-  /** The state, if its file is whole. */
+  /** Returns the state in {@code state.json}; empty if the file is missing or damaged. */
   static Optional<SwarmState> readable(Path swarm) {
     return parsed(swarm.resolve(SwarmState.FILE));
   }

@@ -7,12 +7,15 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
-/** The defaults of the swarm as the managers last named them, for a node without a view. */
+/**
+ * Caches on disk which release's default behavior the swarm uses, as the managers last reported it,
+ * for a node that has no copy of the swarm's state. A release is named by its format number.
+ */
 public final class StoredDefaults {
   private final Path file;
   private volatile int known;
 
-  /** Reads them from the swarm's directory. No manager before 0.5.0 has named any. */
+  /** Falls back to 0.4.0, because managers before 0.5.0 do not report their defaults. */
   public StoredDefaults(Path swarm) {
     this.file = swarm.resolve("defaults");
     try {
@@ -22,17 +25,17 @@ public final class StoredDefaults {
     }
   }
 
-  /** Returns the format of the release whose defaults they are. */
+  /** Returns the format number of the release whose defaults apply. */
   public int get() {
     return known;
   }
 
-  /** Notes that the leader runs release 0.3.0 or an earlier one, which have the same defaults. */
+  /** Records that the leader runs release 0.3.0 or an earlier one; all have the same defaults. */
   public void setToThirdRelease() {
     set(Release.THIRD.format());
   }
 
-  /** Keeps what a manager has said. */
+  /** Stores the format number that a manager has reported. */
   public void set(int defaults) {
     if (defaults != known) {
       known = defaults;
@@ -40,7 +43,7 @@ public final class StoredDefaults {
         AtomicFile.replace(
             file, (defaults + "\n").getBytes(StandardCharsets.US_ASCII), AtomicFile.PUBLIC);
       } catch (IOException _) {
-        // After a restart, the managers name them again.
+        // Ignored, because the managers report the value again after a restart.
       }
     }
   }

@@ -15,8 +15,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps the swarm's format in a file of each manager, so that a release that is too old stops
- * before it opens the journal.
+ * Keeps the version of the swarm's storage format in a file on each manager, so that a release that
+ * is too old stops before it opens the journal.
  */
 public final class StoredFormat implements ViewListener {
   private static final Logger LOG = LoggerFactory.getLogger(StoredFormat.class);

@@ -26,13 +26,13 @@ public final class SwarmSecretBox implements SecretBox, AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(SwarmSecretBox.class);
   private static final Duration RETRY = Duration.ofSeconds(5);
 
-  /** The key file is written whole, so each save is followed by a rest this many times as long. */
+  /** Each save rewrites the whole key file, so the next one waits this many times its duration. */
   private static final int REST = 9;
 
   private final SecretCipher secretCipher;
   private final PayloadKeys keys;
 
-  /** How many keys are still to be destroyed. */
+  /** How many keys of removed objects may still be on disk. */
   private final AtomicInteger left = new AtomicInteger();
 
   private final ScheduledThreadPoolExecutor shredder =
@@ -105,10 +105,7 @@ public final class SwarmSecretBox implements SecretBox, AutoCloseable {
     }
   }
 
-  /**
-   * Waits briefly for keys that are being destroyed. The remaining ones are destroyed at the next
-   * start.
-   */
+  /** Waits briefly for keys that are being destroyed; the rest are destroyed at the next start. */
   @Override
   public void close() {
     shredder.execute(this::save);

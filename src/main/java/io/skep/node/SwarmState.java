@@ -18,7 +18,7 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What this node must know of its swarm before the journal is open; stored in {@code
+ * This node's membership in its swarm, as needed before the journal is open; stored in {@code
  * swarm/state.json}.
  *
  * <p>The file is written last when a swarm is created, so a directory without it is from an
@@ -26,15 +26,15 @@ import org.jspecify.annotations.Nullable;
  *
  * @param role the role in this node's certificate
  * @param member whether a manager has joined the Raft group
- * @param advertiseAddress at which other nodes reach this one; stored, so that later changes of the
- *     command line options do not affect it
- * @param listenAddress with port
- * @param advertisePort of the control port
- * @param raftPort of the Raft server, for both listening and advertising
- * @param gossipPort of the gossip, for both listening and advertising
+ * @param advertiseAddress the address that other nodes connect to; stored, so that later changes of
+ *     the command line options do not affect it
+ * @param listenAddress the control port's listen address, with the port
+ * @param advertisePort the advertised control port
+ * @param raftPort the Raft server's port, for both listening and advertising
+ * @param gossipPort the gossip port, for both listening and advertising
  * @param managers the last known control addresses of other managers, with ports; empty only on a
  *     manager that has always been the only one
- * @param dataPathAddress for the traffic of containers; null for the advertised address
+ * @param dataPathAddress the address for container traffic; null for the advertised address
  */
 public record SwarmState(
     ClusterId clusterId,
@@ -48,7 +48,6 @@ public record SwarmState(
     int gossipPort,
     List<String> managers,
     @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable String dataPathAddress) {
-  /** Copies the list. */
   public SwarmState {
     managers = List.copyOf(managers);
   }
@@ -77,8 +76,8 @@ public record SwarmState(
   }
 
   /**
-   * The same state with another advertised address, which the listen and data path addresses follow
-   * if they were the same. This host need not have the address itself; it may be behind NAT.
+   * Returns a copy with another advertised address; the listen and data path addresses change too
+   * if they were equal to the old one. This host need not have the address; it may be behind NAT.
    */
   SwarmState at(String address) {
     boolean listenStays = OwnAddress.isHere(listenHost()) && !listenHost().equals(advertiseAddress);
@@ -89,7 +88,7 @@ public record SwarmState(
         advertiseAddress.equals(dataPathAddress) ? address : dataPathAddress);
   }
 
-  /** The same state with the advertised, listen and data path addresses of another. */
+  /** Returns a copy with the advertised, listen and data path addresses of another state. */
   public SwarmState withAddressesOf(SwarmState other) {
     return with(other.advertiseAddress, other.listenHost(), other.dataPathAddress);
   }
@@ -123,7 +122,6 @@ public record SwarmState(
     return role == NodeRole.MANAGER;
   }
 
-  /** The same state with another role. */
   public SwarmState as(NodeRole newRole, boolean isMember) {
     return new SwarmState(
         clusterId,
@@ -140,7 +138,7 @@ public record SwarmState(
   }
 
   /**
-   * The same state with these managers. If there is no other node among them, the known ones are
+   * Returns a copy with these manager addresses. If no other node is among them, the known ones are
    * kept, because without any address the node could never reach its swarm again.
    */
   public SwarmState knowing(List<String> said) {
@@ -149,8 +147,8 @@ public record SwarmState(
   }
 
   /**
-   * These managers, followed by the ones known before. The view of a new manager starts at the
-   * beginning of the log, and may first show managers that were removed long ago.
+   * Returns these managers, followed by the ones known before. Those are kept because a new manager
+   * replays the log from the start, and may first see managers that were removed long ago.
    */
   public List<String> managersWith(List<String> seen) {
     Set<String> all = new LinkedHashSet<>(seen);
@@ -198,9 +196,7 @@ public record SwarmState(
     return new AdvertiseAddress.HostPort(advertiseAddress, advertisePort).toString();
   }
 
-  /**
-   * Reads the state from this directory; empty if there is none or the node is leaving the swarm.
-   */
+  /** Reads the state from this directory; empty if there is none or the node is leaving. */
   public static Optional<SwarmState> read(Path swarm) {
     return read(swarm, FILE);
   }
@@ -240,7 +236,7 @@ public record SwarmState(
     Directories.move(swarm.resolve(FILE), swarm.resolve(LEFT));
   }
 
-  /** Writes the state; it is on the disk when this returns. */
+  /** Writes the state; it is on disk when the method returns. */
   public void write(Path swarm) throws IOException {
     AtomicFile.replace(swarm.resolve(FILE), MAPPER.writeValueAsBytes(this), AtomicFile.PUBLIC);
     StateCopy.keep(swarm);

@@ -25,9 +25,9 @@ public final class SwarmStateFile {
     return now;
   }
 
-  /** Stores the managers' addresses, on a separate thread since it may block. */
+  /** Stores the managers' addresses, on a separate thread because the write may block. */
   public void keepManagers(List<String> managers) {
-    said = managers; // each thread writes the latest value, whatever their order
+    said = managers; // each thread writes the latest value, so their order does not matter
     Thread.ofVirtual().start(() -> update(state -> state.knowing(said)));
   }
 
@@ -37,8 +37,8 @@ public final class SwarmStateFile {
   }
 
   /**
-   * Changes the state. Before {@link #write}, only in memory: a swarm that is not complete must not
-   * be found after a crash.
+   * Changes the state. Before {@link #write} the change stays in memory, because an incomplete
+   * swarm must not be found after a crash.
    */
   public synchronized void change(UnaryOperator<SwarmState> change) throws IOException {
     SwarmState next = change.apply(now);

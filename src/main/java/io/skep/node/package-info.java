@@ -1,4 +1,4 @@
-/** What a node keeps in its data directory: its keys, its addresses and its membership. */
+/** The files in a node's data directory: its keys, its addresses and its swarm membership. */
 @NullMarked
 package io.skep.node;
 

@@ -20,12 +20,13 @@ import org.apache.pekko.http.javadsl.model.headers.RawHeader;
 import org.apache.pekko.util.ByteString;
 
 /**
- * Requests and responses as messages of a channel. After the method and the target, or the status,
- * come the number of headers, their names and values, the content type and the body. A number has
- * four bytes, and a text is its length and its UTF-8.
+ * Encodes HTTP requests and responses as messages of a channel, the length-prefixed protocol of
+ * {@link ControlSocket}. A message has the method and target (or the status), the header count, the
+ * header names and values, the content type and the body. Integers take four bytes; a string is its
+ * length followed by its UTF-8 bytes.
  */
 final class CallCodec {
-  /** The most bytes of a request. A larger one is sent by HTTP. */
+  /** A larger request is sent over HTTP instead. */
   static final int LARGEST_REQUEST = 1 << 20;
 
   private static final String JSON = "application/json";

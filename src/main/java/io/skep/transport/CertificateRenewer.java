@@ -25,15 +25,13 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Renews the node's certificate when 50 to 80 % of its lifetime have passed, and immediately when
- * the node's role or the swarm's root changes. The new certificate is used through {@link
- * Credentials}, so open connections stay open.
+ * the {@link CertificatePolicy}, which it polls from the managers, shows a new role or root. The
+ * new certificate is used through {@link Credentials}, so open connections stay open.
  */
 public final class CertificateRenewer extends AbstractBehavior<CertificateRenewer.Message> {
   private static final Logger LOG = LoggerFactory.getLogger(CertificateRenewer.class);
 
-  /**
-   * The longest timer. The clock is read again at least this often, since it may have been changed.
-   */
+  /** The clock is read at least this often, because it may have been changed. */
   private static final Duration LOOK = Duration.ofHours(1);
 
   private final Credentials credentials;
@@ -51,25 +49,20 @@ public final class CertificateRenewer extends AbstractBehavior<CertificateRenewe
   private int failures;
   private final PolicyRequests requests = new PolicyRequests();
 
-  /** Whether the swarm is so large that its nodes must not all ask at once. */
+  /** True in large swarms: wait for the next poll after an announcement, to spread the load. */
   private boolean spreads;
 
-  /** The messages of this actor. */
   public sealed interface Message {}
 
-  /**
-   * The policy for the node's certificate. Sent by the session with a manager when it changes, or
-   * as the answer to {@link AskPolicy}.
-   */
+  /** Delivers the certificate policy that the node should follow. */
   public record Wanted(CertificatePolicy policy) implements Message {}
 
-  /** Asks a manager for the policy. */
   public record AskPolicy() implements Message {}
 
   /**
-   * A manager has named the state of the policy.
+   * A manager has announced the fingerprint of the current policy.
    *
-   * @param mark null if there is no manager any more that would name a change
+   * @param mark the fingerprint; null if no manager is connected that would announce changes
    */
   public record Announced(@Nullable String mark) implements Message {}
 
@@ -77,10 +70,9 @@ public final class CertificateRenewer extends AbstractBehavior<CertificateRenewe
 
   private record Answered(CertificatePolicy policy, @Nullable String mark) implements Message {}
 
-  /** Changes how often a manager is asked for the policy. */
+  /** Changes the interval at which the policy is polled. */
   public record AskEvery(Duration interval) implements Message {}
 
-  /** Renews the certificate regardless of its age. */
   public record RenewNow() implements Message {}
 
   private record Look() implements Message {}
@@ -154,8 +146,8 @@ public final class CertificateRenewer extends AbstractBehavior<CertificateRenewe
   }
 
   /**
-   * Ensures a minimum delay. If the CA's clock is far behind, a new certificate may be due for
-   * renewal at once, which would cause a loop.
+   * Enforces a minimum delay, because if the CA's clock is far behind, a new certificate may
+   * already be due for renewal, which would cause a loop.
    */
   private Instant notAtOnce(Instant planned) {
     Instant soonest = clock.instant().plus(settings.retryMost());
@@ -176,7 +168,7 @@ public final class CertificateRenewer extends AbstractBehavior<CertificateRenewe
     return renew();
   }
 
-  /** A manager notices within a round that the clock has left its certificate's validity. */
+  /** Polls the policy if due. A manager whose certificate is invalid now renews it instead. */
   private Behavior<Message> round() {
     if (renewalClient.issuesItself()
         && !busy
@@ -280,8 +272,8 @@ public final class CertificateRenewer extends AbstractBehavior<CertificateRenewe
   }
 
   /**
-   * Compares the policy with the current credentials. New roots can be trusted, since the manager
-   * that sent them was authenticated with the old ones.
+   * Renews the certificate or replaces the trusted roots if the policy differs. New roots can be
+   * trusted because the manager that sent them was authenticated with the old ones.
    */
   private Behavior<Message> compare(Wanted wanted) {
     if (wanted.policy().roster() != null) {

@@ -22,8 +22,8 @@ import org.apache.pekko.http.javadsl.model.HttpRequest;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
 
 /**
- * Requests and sessions over channels. Its stages fail with {@link Channels.Unsupported} where HTTP
- * has to be used instead. Thread-safe.
+ * Sends requests and opens sessions over channels, the length-prefixed protocol of {@link
+ * ControlSocket}. Fails with {@link Channels.Unsupported} if HTTP must be used. Thread-safe.
  */
 final class ChannelCalls {
   private final Channels channels;
@@ -33,14 +33,14 @@ final class ChannelCalls {
   private long pooledRevision;
   private boolean keeps = true;
 
-  /** Creates calls that use new channels whenever the revision of the credentials has changed. */
+  /** New channels are opened whenever {@code revision}, that of the TLS credentials, changes. */
   ChannelCalls(Channels channels, LongSupplier revision, ControlSettings settings) {
     this.channels = channels;
     this.revision = revision;
     this.settings = settings;
   }
 
-  /** Keeps no idle channels from now on. */
+  /** Closes idle channels, and keeps none open from now on. */
   synchronized void keepNone() {
     keeps = false;
     retire();
@@ -82,7 +82,7 @@ final class ChannelCalls {
     }
   }
 
-  /** Opens a session on a channel of its own; completes when the manager has accepted it. */
+  /** Opens an agent session on a dedicated channel; completes when the manager has accepted it. */
   CompletionStage<Done> session(
       InetSocketAddress to, String path, Duration limit, SessionActor<?> actor) {
     if (!channels.mayWork(to)) {
@@ -112,7 +112,7 @@ final class ChannelCalls {
     return opened;
   }
 
-  /** Makes a request on a channel of its own, and returns the connection below TLS. Blocks. */
+  /** Sends a request on a dedicated channel, then returns the raw TCP connection. Blocks. */
   KeyedSocket takeOver(InetSocketAddress to, String path) throws IOException {
     ControlSocket socket = channels.open(to, settings.requestTimeout());
     try {
@@ -130,6 +130,6 @@ final class ChannelCalls {
     if (!answer.status().isSuccess()) {
       throw new ControlException(answer.status().intValue(), answer.status().reason());
     }
-    socket.limitReads(Duration.ZERO); // The session's actor has a limit of its own.
+    socket.limitReads(Duration.ZERO); // The session's actor has its own timeout.
   }
 }

@@ -13,12 +13,12 @@ import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * The channels for requests to one manager. Each carries one request at a time, and has a thread
- * that reads all the time, so that no request is sent into one that the manager has closed. No
- * request is repeated. Thread-safe.
+ * A pool of channels (see {@link ControlSocket}) to one manager. Each carries one request at a time
+ * and has a thread that reads continuously, so that no request is sent on a channel that the
+ * manager has closed. Requests are never retried. Thread-safe.
  */
 final class ChannelPool {
-  /** So much fits into the buffer of an idle socket, and can be written without blocking. */
+  /** A request up to this size fits into an idle socket's buffer, so writing it cannot block. */
   private static final int SMALL = 8 << 10;
 
   private record Call(byte[] request, CompletableFuture<byte[]> response) {}
@@ -50,7 +50,7 @@ final class ChannelPool {
     return call.response();
   }
 
-  /** Closes each channel as soon as it has nothing to do. */
+  /** Closes each channel as soon as it is idle. */
   synchronized void retire() {
     retired = true;
     dispatch();
@@ -94,7 +94,7 @@ final class ChannelPool {
       return;
     }
     try {
-      // An idle channel is closed here well before the manager would do so.
+      // Half the idle timeout, so that this side closes an idle channel before the manager does.
       socket.limitReads(settings.idleTimeout().dividedBy(2));
       int largest =
           Math.clamp(settings.maxBody() + CallCodec.LARGEST_REQUEST, 0, Integer.MAX_VALUE);
@@ -109,6 +109,7 @@ final class ChannelPool {
   }
 
   private void awaitResponse(ControlSocket socket) throws IOException {
+    // Each wait lasts half the idle timeout; only a busy channel waits more than once.
     for (int halves = 0; !socket.awaitMessage(); halves++) {
       synchronized (this) {
         if (idle.remove(socket) || halves == 2) {

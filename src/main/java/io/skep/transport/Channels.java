@@ -14,10 +14,11 @@ import java.util.function.Predicate;
 import javax.net.ssl.SSLContext;
 
 /**
- * Opens channels to managers, and knows those of earlier releases, which have none. Thread-safe.
+ * Opens channels (see {@link ControlSocket}) to managers, and remembers the managers of earlier
+ * releases, which speak only HTTP. Thread-safe.
  */
 final class Channels {
-  /** How long such a manager is not asked again. */
+  /** How long no channel is tried again with a manager that speaks only HTTP. */
   private static final Duration REMEMBERED = Duration.ofMinutes(5);
 
   /** The manager speaks only HTTP. Nothing was sent to it. */
@@ -40,10 +41,10 @@ final class Channels {
   }
 
   /**
-   * Opens a channel on this thread.
+   * Opens a channel; blocks.
    *
-   * @param limit how long the manager may be silent, also in later reads
-   * @throws ConnectException if there was no connection
+   * @param limit the timeout for the handshake and for later reads
+   * @throws ConnectException if no TCP connection was established
    */
   ControlSocket open(InetSocketAddress to, Duration limit) throws IOException {
     Socket tcp = new Socket(Proxy.NO_PROXY);

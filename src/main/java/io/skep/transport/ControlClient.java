@@ -36,8 +36,9 @@ import org.jspecify.annotations.Nullable;
  * A client for the control ports of managers. Addresses may be unresolved. After a certificate
  * renewal, new requests use new connections, so that they are made in the node's current role.
  *
- * <p>Whole requests and sessions use channels, which cost far less CPU time than Pekko HTTP. That
- * is loaded only for streams, and for managers of earlier releases.
+ * <p>Sessions and requests with buffered bodies use channels, the length-prefixed protocol of
+ * {@link ControlSocket}, which costs far less CPU time than Pekko HTTP. Pekko HTTP is loaded only
+ * for streams, and for managers of earlier releases.
  */
 public final class ControlClient {
   private static final int DEFAULT_PORT = 2377;
@@ -96,9 +97,7 @@ public final class ControlClient {
                 settings));
   }
 
-  /**
-   * Creates a client for a machine that has no certificate yet. Each request uses a new connection.
-   */
+  /** Creates a client for a machine without a certificate. Connections are not pooled. */
   public static ControlClient joining(
       ClassicActorSystemProvider system, SSLContext tls, ControlSettings settings) {
     ChannelCalls channels =
@@ -123,7 +122,7 @@ public final class ControlClient {
 
   /**
    * Parses {@code host:port}, {@code [ipv6]:port} or a host alone, without resolving it. Managers
-   * of earlier releases may advertise a zone, which is dropped.
+   * of earlier releases may advertise an IPv6 zone, which is dropped.
    *
    * @throws IllegalArgumentException if the text has another format
    */
@@ -139,28 +138,19 @@ public final class ControlClient {
         port == null ? DEFAULT_PORT : Integer.parseInt(port));
   }
 
-  /**
-   * Sends a GET request and parses the response. Fails with a {@link ControlException} if it is an
-   * error.
-   */
+  /** Sends a GET and parses the JSON response; an error status gives a {@link ControlException}. */
   public <T> CompletionStage<T> get(InetSocketAddress to, String path, Class<T> type) {
     return exchange(to, HttpRequest.GET(path)).thenApply(body -> ControlJson.read(body, type));
   }
 
-  /**
-   * Posts a value as JSON and parses the response. Fails with a {@link ControlException} if it is
-   * an error.
-   */
+  /** Like {@link #get}, but posts a value as JSON. */
   public <T> CompletionStage<T> post(
       InetSocketAddress to, String path, Object body, Class<T> type) {
     return exchange(to, HttpRequest.POST(path).withEntity(ControlJson.entity(body)))
         .thenApply(answer -> ControlJson.read(answer, type));
   }
 
-  /**
-   * Sends a request and returns the complete response body. Fails with a {@link ControlException}
-   * if the response is an error.
-   */
+  /** Returns the complete response body; an error status gives a {@link ControlException}. */
   public CompletionStage<ByteString> exchange(InetSocketAddress to, HttpRequest request) {
     return send(to, request)
         .thenCompose(
@@ -192,7 +182,7 @@ public final class ControlClient {
     return either(calls -> calls.send(to, request), () -> http().send(to, request));
   }
 
-  /** Opens a session; see {@link io.skep.protocol.ManagerCalls#session}. */
+  /** Opens an agent's session with a manager; see {@link io.skep.protocol.ManagerCalls#session}. */
   CompletionStage<Done> session(
       InetSocketAddress to, String path, Duration limit, SessionActor<?> actor) {
     return either(
@@ -207,14 +197,14 @@ public final class ControlClient {
                             : ControlManagerCalls.refused(answer.response())));
   }
 
-  /**
-   * Returns a connection to the other node that calls the {@link Relay} with this ticket. Blocks.
-   */
+  /** Connects to the other node that presents this ticket at a manager's {@link Relay}. Blocks. */
   Socket relay(Ticket ticket) throws IOException {
     return takeOver(address(ticket.relay()), Relay.PATH + ticket.id()).socket();
   }
 
-  /** Calls a route that {@linkplain ControlRequest#handOver hands over} its connection. Blocks. */
+  /**
+   * Calls a route that uses {@link ControlRequest#handOver}; returns the raw connection. Blocks.
+   */
   public KeyedSocket takeOver(InetSocketAddress to, String path) throws IOException {
     if (channels == null) {
       throw new Channels.Unsupported();

@@ -3,15 +3,12 @@ package io.skep.transport;
 import io.skep.access.Denial;
 import java.io.Serial;
 
-/**
- * An error response of the control port, with its HTTP status and message. Thrown on both sides.
- */
+/** An error response of the control port (the API between nodes). Thrown on both sides. */
 public final class ControlException extends RuntimeException {
   @Serial private static final long serialVersionUID = 1L;
 
   private final int status;
 
-  /** Creates an error response. */
   public ControlException(int status, String message) {
     super(message);
     this.status = status;
@@ -21,7 +18,6 @@ public final class ControlException extends RuntimeException {
     this(denial.status(), denial.message());
   }
 
-  /** The HTTP status. */
   public int status() {
     return status;
   }

@@ -21,7 +21,7 @@ import org.apache.pekko.util.ByteString;
  * may run another version.
  */
 public final class ControlJson {
-  /** {@link ControlSettings#maxBody} limits the whole body instead. */
+  /** Strings may have any length, because {@link ControlSettings#maxBody} limits the body. */
   private static final StreamReadConstraints ANY_STRING =
       StreamReadConstraints.builder().maxStringLength(Integer.MAX_VALUE).build();
 
@@ -34,7 +34,6 @@ public final class ControlJson {
 
   private ControlJson() {}
 
-  /** Serializes a value. */
   public static ByteString write(Object value) {
     try {
       return ByteString.fromArrayUnsafe(MAPPER.writeValueAsBytes(value));
@@ -72,7 +71,7 @@ public final class ControlJson {
     return HttpResponse.create().withStatus(status).withEntity(entity(Map.of("message", message)));
   }
 
-  /** Reads the message of an error response; returns the whole body if it has another format. */
+  /** Returns the message of an error response, or the whole body if it has another format. */
   static String message(ByteString body) {
     try {
       return MAPPER.readTree(body.toArrayUnsafe()).path("message").asText(body.utf8String());

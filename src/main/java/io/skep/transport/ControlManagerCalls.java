@@ -16,7 +16,6 @@ import org.apache.pekko.util.ByteString;
 
 /** The agent's calls to managers, made over their control ports. */
 public final class ControlManagerCalls implements ManagerCalls {
-  /** The path of the session. */
   public static final String SESSION = "/control/v1/session";
 
   /** The path that logs are sent to, followed by the id of the log request. */
@@ -25,7 +24,6 @@ public final class ControlManagerCalls implements ManagerCalls {
   private final ControlClient client;
   private final Materializer materializer;
 
-  /** Creates calls that use this client's certificate. */
   public ControlManagerCalls(ControlClient client, Materializer materializer) {
     this.client = client;
     this.materializer = materializer;

@@ -20,7 +20,10 @@ import org.apache.pekko.stream.Materializer;
 import org.apache.pekko.stream.javadsl.Flow;
 import org.apache.pekko.util.ByteString;
 
-/** A request to the control port, with the identity of its sender. */
+/**
+ * A request to a manager's control port, with the identity of its sender. It arrives over HTTP or
+ * over a channel, the length-prefixed protocol of {@link ControlSocket}.
+ */
 public final class ControlRequest {
   private final HttpRequest http;
   private final Optional<Identity> peer;
@@ -44,7 +47,6 @@ public final class ControlRequest {
     this.materializer = materializer;
   }
 
-  /** The underlying HTTP request. */
   public HttpRequest http() {
     return http;
   }
@@ -59,9 +61,7 @@ public final class ControlRequest {
     return connection.remoteAddress();
   }
 
-  /**
-   * The sender with its current role in the swarm; empty only on routes with {@link Access#ANYONE}.
-   */
+  /** The sender with its current role; empty only on routes with {@link Access#ANYONE}. */
   public Optional<Identity> peer() {
     return peer;
   }
@@ -80,12 +80,10 @@ public final class ControlRequest {
     return value;
   }
 
-  /** A query parameter. */
   public Optional<String> query(String name) {
     return http.getUri().query().get(name);
   }
 
-  /** The value of a header. */
   public Optional<String> header(String name) {
     return http.getHeader(name).map(HttpHeader::value);
   }
@@ -98,10 +96,7 @@ public final class ControlRequest {
         .thenApply(strict -> strict.getData());
   }
 
-  /**
-   * Reads the whole body as JSON; fails with a {@link ControlException} with status 400 if it is
-   * not valid.
-   */
+  /** Reads the body as JSON; invalid JSON gives a {@link ControlException} with status 400. */
   public <T> CompletionStage<T> json(Class<T> type) {
     return bytes().thenApply(body -> ControlJson.read(body, type));
   }
@@ -111,22 +106,20 @@ public final class ControlRequest {
     http.discardEntityBytes(materializer);
   }
 
-  /** Turns the connection into a session, which lasts as long as a WebSocket would. */
+  /** Turns the connection into an agent session, which ends as described at {@link #upgrade}. */
   public HttpResponse session(SessionActor<?> actor) {
     if (!connection.socket().isChannel()) {
       return upgrade(FrameStream.of(actor));
     }
     connection.continueAs(
         socket -> {
-          socket.limitReads(Duration.ZERO); // The session's actor has a limit of its own.
+          socket.limitReads(Duration.ZERO); // The session's actor has its own timeout.
           FrameChannel.run(socket, actor);
         });
     return HttpResponse.create();
   }
 
-  /**
-   * Hands over the connection below TLS, after the response. It is closed when the user returns.
-   */
+  /** Passes the raw TCP connection to the consumer after the response, then closes it. */
   public HttpResponse handOver(Consumer<KeyedSocket> user) {
     if (!connection.socket().isChannel()) {
       return ControlJson.refusal(400, "expected a channel");

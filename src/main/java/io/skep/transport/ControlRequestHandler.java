@@ -18,7 +18,7 @@ import org.apache.pekko.stream.Materializer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Authenticates each request, finds its route, checks the access and calls the handler. */
+/** Authenticates a control port request, finds its route, checks access and calls the handler. */
 final class ControlRequestHandler {
   private static final Logger LOG = LoggerFactory.getLogger(ControlRequestHandler.class);
 

@@ -18,7 +18,6 @@ public final class ControlRoutes {
     this.routes = List.copyOf(routes);
   }
 
-  /** No routes. */
   public static ControlRoutes none() {
     return new ControlRoutes(List.of());
   }
@@ -30,7 +29,6 @@ public final class ControlRoutes {
     return new ControlRoutes(more);
   }
 
-  /** Appends other routes. */
   public ControlRoutes and(ControlRoutes others) {
     List<Route> more = new ArrayList<>(routes);
     more.addAll(others.routes);

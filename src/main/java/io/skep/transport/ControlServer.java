@@ -26,9 +26,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The control port of a manager: channels and HTTP over TLS 1.3. A client certificate is requested
- * but not required; each route decides whether it needs one. The handshake fails if a certificate
- * is presented that is from another swarm or from a removed node.
+ * A manager's control port, the API that other nodes call. It serves HTTP and channels (see {@link
+ * ControlSocket}) over TLS 1.3. A client certificate is optional; each route decides whether it
+ * needs one. The handshake fails for a certificate of another swarm or of a removed node.
  */
 public final class ControlServer {
   private static final Duration STOP_WITHIN = Duration.ofSeconds(2);
@@ -142,15 +142,11 @@ public final class ControlServer {
     return (InetSocketAddress) listener.getLocalSocketAddress();
   }
 
-  /**
-   * Closes all connections of this node, including sessions. The node may reconnect, and is then
-   * checked again.
-   */
+  /** Closes all connections of a node, including sessions. A reconnect is checked again. */
   public void disconnect(NodeId node) {
     open.closeAll(node);
   }
 
-  /** The number of open connections of this node. */
   public int connections(NodeId node) {
     return open.count(node);
   }

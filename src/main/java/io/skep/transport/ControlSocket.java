@@ -28,14 +28,15 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A TLS connection to or at a control port. If both ends name {@link #CHANNEL} in the handshake, it
- * is a channel: each message is four bytes of length, and its content. Otherwise it carries HTTP.
+ * Either end of a TLS connection to a manager's control port. If ALPN selects {@link #CHANNEL}, the
+ * connection is a channel: each message is a four-byte length followed by its content. Otherwise
+ * the connection carries HTTP.
  */
 final class ControlSocket implements MessageChannel {
   private static final Logger LOG = LoggerFactory.getLogger(ControlSocket.class);
   private static final String CHANNEL = "skep/1";
 
-  /** Closing the TLS socket instead would wait for a blocked write. */
+  /** Kept for {@link #close}, because closing the TLS socket would wait for a blocked write. */
   private final Socket tcp;
 
   private final SSLSocket tls;
@@ -70,7 +71,7 @@ final class ControlSocket implements MessageChannel {
   /**
    * Does the client's handshake, and offers a channel.
    *
-   * @param allowed is asked about the server at each message
+   * @param allowed tested with the server's identity at each message
    */
   static ControlSocket offer(Socket tcp, SSLContext context, Predicate<Identity> allowed)
       throws IOException {
@@ -95,7 +96,7 @@ final class ControlSocket implements MessageChannel {
     return CHANNEL.equals(tls.getApplicationProtocol());
   }
 
-  /** Who the other end is. Throws if its certificate has expired since the handshake. */
+  /** Returns the peer's identity. Throws if its certificate has expired since the handshake. */
   Optional<Identity> peer() throws CertificateException {
     if (certificate != null) {
       certificate.checkValidity();
@@ -107,7 +108,7 @@ final class ControlSocket implements MessageChannel {
     return tcp.getInetAddress().getHostAddress();
   }
 
-  /** TLS reads no further than its record, so both ends can go on without it after a response. */
+  /** The raw socket. Usable after a response, because TLS never reads past its current record. */
   Socket tcp() {
     return tcp;
   }
@@ -116,7 +117,7 @@ final class ControlSocket implements MessageChannel {
     return tls;
   }
 
-  /** Sets how long a read may wait; zero for no limit. */
+  /** Zero means no timeout. */
   void limitReads(Duration limit) throws IOException {
     tcp.setSoTimeout(millis(limit));
   }
@@ -125,7 +126,7 @@ final class ControlSocket implements MessageChannel {
     return Math.clamp(limit.toMillis(), 0, Integer.MAX_VALUE);
   }
 
-  /** Waits for a message or the end without taking it; returns false after the limit. */
+  /** Waits for data or the end of the stream without consuming it; returns false on timeout. */
   boolean awaitMessage() throws IOException {
     try {
       in.mark(1);
@@ -189,7 +190,7 @@ final class ControlSocket implements MessageChannel {
     quietly(tcp);
   }
 
-  /** Closes something whose other end may have been quicker. */
+  /** Closes a resource and ignores errors, because the peer may have closed it first. */
   static void quietly(Closeable closing) {
     try {
       closing.close();

@@ -26,7 +26,7 @@ import org.apache.pekko.stream.javadsl.Flow;
 import org.apache.pekko.stream.javadsl.Sink;
 import org.apache.pekko.stream.javadsl.Source;
 
-/** Requests, streams and WebSockets over HTTP. */
+/** Sends requests and opens streams and WebSockets to a manager's control port with Pekko HTTP. */
 final class HttpCalls {
   private static final LoggingAdapter QUIET = NoLogging.getInstance();
 

@@ -43,7 +43,6 @@ public final class JoinClient {
   private final ControlSettings settings;
   private final SecureRandom random = new SecureRandom();
 
-  /** Creates a client that sends its requests with this actor system. */
   public JoinClient(ClassicActorSystemProvider system, ControlSettings settings) {
     this.system = system;
     this.settings = settings;
@@ -67,7 +66,7 @@ public final class JoinClient {
     private final AtomicBoolean cancelled = new AtomicBoolean();
     private volatile @Nullable String obstacle;
 
-    /** Why the last try has failed; empty before the first has. */
+    /** Why the last try failed; empty until one has failed. */
     public Optional<String> obstacle() {
       return Optional.ofNullable(obstacle);
     }
@@ -94,13 +93,13 @@ public final class JoinClient {
         applicant.token(), remotes, (token, manager, root) -> ask(applicant, token, manager, root));
   }
 
-  /** Starts to ask for a new certificate in the place of one that is no longer valid. */
+  /** Starts to request a new certificate, to replace one that is no longer valid. */
   public Attempt<NodeCertificate> rejoin(
       String token, NodeCertificate present, List<String> remotes) {
     return start(token, remotes, (parsed, manager, root) -> ask(present, parsed, manager, root));
   }
 
-  /** What is sent to a manager once its root has matched the token. */
+  /** The request that is sent to a manager once its root certificate has matched the token. */
   private interface Request<T> {
     CompletionStage<T> send(JoinToken token, InetSocketAddress manager, String root);
   }
@@ -215,10 +214,7 @@ public final class JoinClient {
             });
   }
 
-  /**
-   * Validates the new certificate against the root that matched the token, not against the roots in
-   * the response.
-   */
+  /** Validates the new certificate against the root that matched the token, not the response's. */
   private static JoinedNode joined(
       NodeJoinResponse grant, CertificateRequest request, String root) {
     NodeCertificate nodeCertificate =

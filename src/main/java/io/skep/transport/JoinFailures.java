@@ -19,7 +19,7 @@ final class JoinFailures {
     };
   }
 
-  /** Says why a try has failed. A timeout has no message of its own. */
+  /** Returns the failure's message, or a default for a timeout, which has none. */
   static String words(Throwable cause) {
     String message = cause.getMessage();
     return message != null ? message : "no answer in time";

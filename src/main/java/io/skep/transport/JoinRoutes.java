@@ -17,10 +17,8 @@ import org.apache.pekko.http.javadsl.model.headers.RawHeader;
  * the leader itself, because it is authenticated by its TLS certificate.
  */
 public final class JoinRoutes {
-  /** The path of the root certificate. */
   public static final String CA = "/control/v1/ca";
 
-  /** The path at which a machine asks to join. */
   public static final String JOIN = "/control/v1/join";
 
   static final String REJOIN = "/control/v1/rejoin";
@@ -28,7 +26,7 @@ public final class JoinRoutes {
   static final String POLICY = "/control/v1/certificate";
   static final String MANAGERS = "/control/v1/managers";
 
-  /** A query parameter of {@link #POLICY}: the index of the last removal that the node knows. */
+  /** A query parameter of {@link #POLICY}: the index of the last node removal the caller knows. */
   static final String KNOWN = "known";
 
   /** The status that a follower returns for requests that only the leader can handle. */
@@ -49,12 +47,7 @@ public final class JoinRoutes {
     this.client = client;
   }
 
-  /**
-   * Creates the routes {@code ca}, {@code join}, {@code rejoin}, {@code renew}, {@code certificate}
-   * and {@code managers}.
-   *
-   * @param client authenticates as this manager
-   */
+  /** Creates the routes; {@code client} forwards requests and authenticates as this manager. */
   public static ControlRoutes of(JoinService joinService, ControlClient client) {
     JoinRoutes routes = new JoinRoutes(joinService, client);
     return ControlRoutes.none()
@@ -162,10 +155,7 @@ public final class JoinRoutes {
     return CompletableFuture.failedFuture(new ControlException(503, NO_LEADER));
   }
 
-  /**
-   * The IP address of the joining machine. For forwarded requests it comes from the manager that
-   * forwarded them.
-   */
+  /** The joining machine's IP address; for a forwarded request, as the follower reported it. */
   private static String from(ControlRequest request) {
     return request
         .peer()

@@ -18,22 +18,17 @@ public interface JoinService {
   /** The managers, so that clients can find the leader. */
   List<ManagerAddress> managers();
 
-  /** The current leader. */
   LeaderInfo lead();
 
   /**
-   * The certificate policy for this node. Throws a {@link ControlException} if this manager does
-   * not know the node, or its state may be outdated.
+   * Returns a node's certificate policy. Throws a {@link ControlException} if this manager does not
+   * know the node, or its state may be outdated.
    *
-   * @param known the index of the last removal that the node knows
+   * @param known the index of the last node removal that the node knows
    */
   CertificatePolicy policy(NodeId node, long known);
 
-  /**
-   * Admits a machine if its join token is valid.
-   *
-   * @param from the IP address of the machine
-   */
+  /** Admits the machine with this IP address if its join token is valid. */
   CompletionStage<NodeJoinResponse> admit(NodeJoinRequest ask, String from);
 
   /** Certifies a node's new key for its current role in the swarm. */

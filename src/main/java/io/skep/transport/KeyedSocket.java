@@ -5,9 +5,10 @@ import java.net.Socket;
 import javax.net.ssl.ExtendedSSLSession;
 
 /**
- * A connection to a control port that has left TLS, for bulk data that its users encrypt faster.
+ * The raw TCP socket of a control port connection that has stopped using TLS, for bulk data that
+ * the caller encrypts in a faster way.
  *
- * @param key 32 bytes from the TLS session, which only its two ends know
+ * @param key 32 bytes exported from the TLS session, which only the two ends know
  */
 @SuppressWarnings("ArrayRecordComponent") // instances are never compared
 public record KeyedSocket(Socket socket, byte[] key) {

@@ -3,7 +3,7 @@ package io.skep.transport;
 /**
  * The address of a manager's control port.
  *
- * @param node its id
+ * @param node the manager's node ID
  * @param address host and port
  * @param leader whether it is the leader, according to the manager that responded
  */

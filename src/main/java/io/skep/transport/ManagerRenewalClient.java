@@ -9,9 +9,9 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
- * Contacts the managers one after the other. Only the leader can renew certificates. Any manager
- * can return the certificate policy, but each request starts with another one, because a manager
- * that was removed from the swarm would not know of newer changes.
+ * Tries the managers in turn until one succeeds. Only the leader can renew certificates. Any
+ * manager can return the certificate policy, but each such request starts with a different manager,
+ * because one that was removed from the swarm would not know of newer changes.
  */
 public final class ManagerRenewalClient implements RenewalClient {
   private final ControlClient client;

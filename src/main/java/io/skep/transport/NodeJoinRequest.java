@@ -4,14 +4,13 @@ import io.skep.model.spec.node.NodeDescription;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A machine's request to join. It contains no node id, since the managers assign it.
+ * A machine's request to join. It contains no node ID, because the managers assign one.
  *
- * @param token the whole join token; a secret, sent only to a manager verified by the token's
- *     digest
+ * @param token the join token; a secret, sent only to a manager verified by the token's digest
  * @param request PEM of a certificate request
- * @param availability as Docker's: active, pause, drain; null for active
- * @param address at which other nodes reach this one, without a port
- * @param control host and port of its own control port, used if it becomes a manager
+ * @param availability active, pause or drain, as in Docker; null for active
+ * @param address the address at which other nodes reach the machine, without a port
+ * @param control host and port of the machine's control port, used if it becomes a manager
  */
 public record NodeJoinRequest(
     String token,

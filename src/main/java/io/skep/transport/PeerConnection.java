@@ -30,7 +30,7 @@ final class PeerConnection {
     return socket.remoteAddress();
   }
 
-  /** The open connections of each node. */
+  /** Tracks the open connections of each node. */
   static final class Open {
     private final ConcurrentMap<NodeId, Set<PeerConnection>> byNode = new ConcurrentHashMap<>();
 
@@ -72,14 +72,14 @@ final class PeerConnection {
     }
   }
 
-  /** What a channel carries after its last request. */
+  /** Takes over the connection after its last request, for example to run a session. */
   @FunctionalInterface
   interface Sequel {
     /** Returns when the connection may be closed. */
     void run(ControlSocket socket) throws IOException;
   }
 
-  /** Gives this channel another use, after the response to the present request. */
+  /** Sets the code that takes over the connection after the response to the current request. */
   void continueAs(Sequel next) {
     sequel = next;
   }

@@ -21,9 +21,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Joins the connections of two nodes that name the same id at a manager's control port. After the
- * request they leave TLS, as the nodes encrypt from end to end, and the manager only copies bytes.
- * Thread-safe.
+ * Relays a data transfer between two nodes that present the same ticket ID at a manager's control
+ * port. After the request both connections stop using TLS, because the nodes encrypt end to end,
+ * and the manager only copies bytes. Thread-safe.
  */
 public final class Relay {
   private static final Logger LOG = LoggerFactory.getLogger(Relay.class);
@@ -33,22 +33,22 @@ public final class Relay {
   /** How long the first node waits for the second. */
   private static final Duration PATIENCE = Duration.ofSeconds(30);
 
-  /** How long a node may be silent. One that has sent all waits for the other to finish. */
+  /** The read timeout. It is long because a node that has sent everything waits for the other. */
   static final Duration SILENCE = Duration.ofHours(1);
 
-  /** The most connections at a time, each of which has a thread and a buffer. */
+  /** Limited because each connection takes a thread and a buffer. */
   private static final int MOST = 128;
 
   private static final int BUFFER = 128 << 10;
 
-  /** How often to look whether this manager's own end has closed a connection. */
+  /** How often to check whether this manager, as one end of a transfer, has closed the socket. */
   private static final Duration LOOK = Duration.ofMillis(250);
 
   /**
-   * A node that takes part.
+   * One of the two nodes of a transfer.
    *
    * @param socket null for this manager itself
-   * @param copied completes when all that it has sent is passed on
+   * @param copied completes when everything that the node has sent is forwarded
    */
   private record End(
       @Nullable Socket socket, CompletableFuture<End> peer, CompletableFuture<Void> copied) {
@@ -60,7 +60,6 @@ public final class Relay {
   private final Map<String, End> waiting = new ConcurrentHashMap<>();
   private final Semaphore places = new Semaphore(MOST);
 
-  /** Returns its route. */
   public ControlRoutes routes() {
     return ControlRoutes.none()
         .with(
@@ -73,8 +72,8 @@ public final class Relay {
   }
 
   /**
-   * Returns this node's connection to the other end. If it is the relay itself, that is the one
-   * which the other end has opened, so it needs neither a handshake nor a copy. Blocks.
+   * Returns a connection to the other node of a transfer; blocks. If this node is the relay, that
+   * is the connection that the other node has opened, so no handshake or copying is needed.
    */
   public Socket dial(Ticket ticket, ControlClient client) throws IOException {
     if (!ticket.relay().equals(Ticket.OWN)) {
@@ -101,7 +100,7 @@ public final class Relay {
     }
   }
 
-  /** Returns the other end with this id; empty if none comes, or the thread is interrupted. */
+  /** Waits for the other node with this ID; returns empty on timeout or interruption. */
   private Optional<End> meet(String id, End own) {
     End first = waiting.putIfAbsent(id, own);
     if (first != null) {
@@ -127,7 +126,7 @@ public final class Relay {
       }
       return;
     }
-    // A virtual thread that never has to wait would keep the sessions' threads from running.
+    // A platform thread, because a virtual thread that never blocks would starve the sessions.
     Thread.ofPlatform().daemon().name("skep-relay").start(() -> copy(socket, to, own.copied()));
     CompletableFuture.allOf(own.copied(), other.copied()).join();
   }

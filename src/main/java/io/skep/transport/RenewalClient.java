@@ -2,21 +2,17 @@ package io.skep.transport;
 
 import java.util.concurrent.CompletionStage;
 
-/**
- * Requests a node's certificate and its policy from the managers. The leader calls itself directly.
- */
+/** Requests a node's certificate and certificate policy from the managers. */
 public interface RenewalClient {
   /** Requests a certificate for a new key. */
   CompletionStage<RenewalResponse> renew(RenewalRequest ask);
 
   /**
-   * Requests the certificate policy and the nodes removed since.
-   *
-   * @param known the {@link io.skep.ca.Roster#index} that this node knows
+   * Requests the policy, with the nodes removed after the given {@link io.skep.ca.Roster#index}.
    */
   CompletionStage<CertificatePolicy> policy(long known);
 
-  /** Whether this node can get a certificate although no other node accepts its present one. */
+  /** Whether this node can get a certificate although no other node accepts its current one. */
   default boolean issuesItself() {
     return false;
   }

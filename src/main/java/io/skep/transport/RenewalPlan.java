@@ -4,9 +4,7 @@ import io.skep.ca.CertificateAuthority;
 import java.time.Duration;
 import java.time.Instant;
 
-/**
- * Calculates when to renew a certificate: at a random point between 50 and 80 % of its lifetime.
- */
+/** Schedules a certificate's renewal at a random point between 50 and 80 % of its lifetime. */
 public final class RenewalPlan {
   private static final double EARLIEST = 0.5;
   private static final double SPAN = 0.3;
@@ -28,7 +26,7 @@ public final class RenewalPlan {
     return at(notBefore, notAfter, WARN_FROM);
   }
 
-  /** Certificates are backdated to tolerate clock differences; this is left out of the lifetime. */
+  /** Returns the time at this fraction of the lifetime, not counting the backdated start. */
   private static Instant at(Instant notBefore, Instant notAfter, double share) {
     Instant made = notBefore.plus(CertificateAuthority.BACKDATED);
     Instant from = made.isBefore(notAfter) ? made : notBefore;

@@ -8,11 +8,12 @@ import java.time.InstantSource;
 import java.util.concurrent.CompletionStage;
 
 /**
- * The renewal of a manager, which signs its own certificate when the leader cannot. No control port
- * accepts an invalid certificate, and managers with such certificates elect no leader.
+ * Renews a manager's certificate through the leader, or signs it locally if the leader cannot. This
+ * is needed because no control port accepts an invalid certificate, and managers with such
+ * certificates cannot elect a leader.
  *
- * <p>This grants nothing, as a manager holds the root's key anyway. The others take a node's role
- * from their own view, so one that was removed or demoted meanwhile gains no rights by it.
+ * <p>This grants no extra rights, because a manager holds the root's key anyway, and the other
+ * managers take a node's role from their own state, not from its certificate alone.
  */
 public final class SelfRenewalClient implements RenewalClient {
   private final RenewalClient leader;
@@ -20,17 +21,13 @@ public final class SelfRenewalClient implements RenewalClient {
   private final Credentials credentials;
   private final InstantSource clock;
 
-  /** Signs with what this manager itself knows of the swarm. */
+  /** Signs a certificate locally, based on this manager's own state of the swarm. */
   public interface Issuer {
-    /** Fails with a {@link ControlException} if it cannot. */
+    /** Fails with a {@link ControlException} if signing is not possible. */
     CompletionStage<RenewalResponse> issue(RenewalRequest request);
   }
 
-  /**
-   * Creates a client.
-   *
-   * @param issuer completes when the manager has opened its journal
-   */
+  /** The {@code issuer} stage completes when the manager has opened its journal. */
   public SelfRenewalClient(
       RenewalClient leader,
       CompletionStage<Issuer> issuer,
@@ -57,7 +54,9 @@ public final class SelfRenewalClient implements RenewalClient {
     return issuer.thenCompose(own -> own.issue(ask)).thenApply(this::requireValid);
   }
 
-  /** An expired root, or an external CA with another clock, gives nothing better than before. */
+  /**
+   * Rejects a new certificate that is invalid too, as with an expired root or a skewed CA clock.
+   */
   private RenewalResponse requireValid(RenewalResponse issued) {
     X509Certificate leaf = Pem.first(issued.chain());
     Instant begins = leaf.getNotBefore().toInstant();

@@ -7,7 +7,10 @@ import org.apache.pekko.http.javadsl.model.HttpRequest;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
 import org.apache.pekko.stream.Materializer;
 
-/** Answers the requests of a channel in turn. One of them may give it another use. */
+/**
+ * Serves the requests of a channel (see {@link ControlSocket}) one at a time, until a handler takes
+ * the connection over.
+ */
 record ServedChannel(
     ControlRequestHandler handler, ControlSettings settings, Materializer materializer) {
 

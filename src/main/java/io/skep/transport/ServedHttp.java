@@ -23,7 +23,7 @@ import org.apache.pekko.stream.javadsl.Flow;
 import org.apache.pekko.stream.javadsl.Source;
 import org.apache.pekko.util.ByteString;
 
-/** Serves a connection with Pekko HTTP: streamed bodies, WebSockets, and earlier releases. */
+/** Serves a control port connection with Pekko HTTP: streams, WebSockets and older nodes. */
 record ServedHttp(
     ControlRequestHandler handler, ControlSettings settings, Materializer materializer) {
   private static final Executor BLOCKING = Thread::startVirtualThread;
@@ -35,7 +35,8 @@ record ServedHttp(
   /** Returns or throws when the connection has ended. */
   void serve(ControlSocket socket, PeerConnection connection) throws IOException {
     SSLSocket tls = socket.tls();
-    socket.limitReads(Duration.ZERO); // A stream in one direction is not idle.
+    // No read timeout, because a response may stream while the client is silent.
+    socket.limitReads(Duration.ZERO);
     ServerSettings all = ServerSettings.create(materializer.system());
     Flow<HttpRequest, HttpResponse, NotUsed> answers =
         Flow.of(HttpRequest.class).mapAsync(1, request -> handler.answer(request, connection));
@@ -59,13 +60,13 @@ record ServedHttp(
         .run(materializer)
         .toCompletableFuture()
         .join();
-    // Closing with unread bytes would reset the connection, and drop the end of the response.
+    // Drain the input, because closing with unread bytes resets TCP and truncates the response.
     CompletableFuture.delayedExecutor(LINGER_SECONDS, TimeUnit.SECONDS).execute(socket::close);
     tls.shutdownOutput();
     in.transferTo(OutputStream.nullOutputStream());
   }
 
-  /** Returns no bytes at the end. */
+  /** Returns an empty string of bytes at the end of the stream. */
   private static ByteString read(InputStream in, byte[] buffer) {
     try {
       return ByteString.fromArray(buffer, 0, Math.max(0, in.read(buffer)));

@@ -15,9 +15,7 @@ final class Timeouts {
 
   private Timeouts() {}
 
-  /**
-   * The server sets no request timeout, since streams have no end. Clients apply their own timeout.
-   */
+  /** Sets no request timeout, because streams have no end. Clients apply their own timeout. */
   static ServerSettings.Timeouts of(ServerSettings.Timeouts all, ControlSettings settings) {
     return all.withIdleTimeout(
             scala.concurrent.duration.Duration.create(

@@ -14,8 +14,8 @@ import java.util.Objects;
 /** The tokens and the key that a client wants to rotate with an update of the swarm. */
 public record KeyRotation(boolean workerToken, boolean managerToken, boolean unlockKey) {
   /**
-   * Returns the command for an update, with all new tokens and keys that it takes. Blocks and
-   * throws like {@link RootRotationRequest#wanted}.
+   * Returns the command for a swarm update, with the new tokens and keys that the update needs.
+   * Blocks and throws like {@link RootRotationRequest#wanted}.
    */
   public UpdateSwarm command(SwarmSpec sent, Cluster cluster, Means means, Instant now) {
     boolean needsKey = sent.locksManagers() && (unlockKey || cluster.unlockKey() == null);

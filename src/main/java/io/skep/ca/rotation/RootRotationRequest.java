@@ -23,9 +23,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The change of the root certificate that an update of the swarm's spec asks for, with SwarmKit's
- * rules. A root without a private key requires a reachable external CA, both to use it and to
- * rotate from or to it.
+ * Works out which change of the root certificate a swarm update requests, by SwarmKit's rules. A
+ * root without a private key requires a reachable external CA, both to use it and to rotate from or
+ * to it.
  */
 public final class RootRotationRequest {
   private static final Logger LOG = LoggerFactory.getLogger(RootRotationRequest.class);
@@ -36,7 +36,7 @@ public final class RootRotationRequest {
   private final String root;
   private final Means means;
 
-  /** What is needed to create and check root certificates. */
+  /** The cipher functions, external CAs and randomness needed to create and check roots. */
   public record Means(
       Function<String, Sealed> seal,
       Function<Sealed, String> open,
@@ -124,6 +124,7 @@ public final class RootRotationRequest {
     }
   }
 
+  /** Returns the change that rotates to a new root, with new join tokens. */
   private RootChange goOver(TlsInfo info, String certificate, @Nullable String key) {
     return new RootChange.GoOver(
         new RootRotation(

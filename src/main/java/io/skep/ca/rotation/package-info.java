@@ -1,4 +1,4 @@
-/** What an update of the swarm does to its root certificate, join tokens and unlock key. */
+/** Rotates the root certificate, join tokens and unlock key in a swarm update. */
 @NullMarked
 package io.skep.ca.rotation;
 

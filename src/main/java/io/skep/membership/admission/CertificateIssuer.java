@@ -32,7 +32,7 @@ public final class CertificateIssuer {
     this.clock = clock;
   }
 
-  /** The rights that this join token grants. */
+  /** Returns the rights that a join token grants; throws if the token is not valid. */
   public JoinTokenGrant entrance(Cluster cluster, String token, Instant now) {
     return JoinTokenGrant.by(token, cluster, secretCipher, now);
   }
@@ -53,8 +53,8 @@ public final class CertificateIssuer {
   }
 
   /**
-   * Signs for a manager that the leader cannot help. Unlike {@link #sign}, it falls back to a key
-   * that the swarm holds, because an external CA may refuse the manager's expired certificate.
+   * Signs this manager's own certificate when the leader cannot. Unlike {@link #sign}, falls back
+   * to the swarm's CA key, because an external CA may refuse the manager's expired certificate.
    */
   public CompletionStage<String> signOwn(Cluster cluster, String request, Identity identity) {
     return CompletableFuture.completedStage(request)

@@ -18,10 +18,10 @@ import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The rights that a join token grants. It is one of the swarm's two tokens, or an additional one
- * that expires.
+ * The role that a join token grants. The token is the swarm's worker or manager token, or a limited
+ * token ({@link JoinPass}), which expires and has a maximum number of uses.
  *
- * @param fingerprint of a token with a limited number of uses; null for the swarm's two tokens
+ * @param fingerprint the hash of a limited token; null for the swarm's two tokens
  */
 public record JoinTokenGrant(NodeRole role, @Nullable String fingerprint) {
   /** Throws {@link JoinService#invalidToken} if the token is not valid now. */
@@ -45,8 +45,8 @@ public record JoinTokenGrant(NodeRole role, @Nullable String fingerprint) {
   }
 
   /**
-   * Counts the use. This is the last step of a join, and fails if another machine has taken the
-   * last use meanwhile.
+   * Counts one use of a limited token. This is the last step of a join, and fails if another
+   * machine has taken the last use in the meantime.
    */
   public CompletionStage<Void> use(Commands commands, NodeId node, Meta meta) {
     if (fingerprint == null) {

@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Decides which nodes may act in which role now. A certificate only states the role at the time it
- * was signed; the current role comes from the view.
+ * was signed; the current role comes from this manager's view of the swarm's state.
  *
  * <p>A node that is not in the view was removed, was added so recently that the view does not
  * include it yet, or never existed. Removed nodes are always refused. Other unknown nodes are
@@ -34,11 +34,7 @@ public final class NodeAuthorizer implements Predicate<Identity> {
     this.credentials = credentials;
   }
 
-  /**
-   * Sets the view. Before that, only workers are accepted.
-   *
-   * @param leads whether this manager is the leader and so has a complete view
-   */
+  /** Sets the view and the leadership check. Until then, only workers are accepted. */
   public void follow(LiveView view, BooleanSupplier leads) {
     known = new Known(view, leads);
   }

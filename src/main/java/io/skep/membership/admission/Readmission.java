@@ -20,9 +20,9 @@ public final class Readmission {
   private Readmission() {}
 
   /**
-   * Returns the node that has signed the request.
+   * Returns the node that signed the request.
    *
-   * @throws ControlException if it has no certificate of this swarm
+   * @throws ControlException if the node's certificate is not from this swarm
    */
   public static NodeId applicant(Cluster cluster, RejoinRequest ask) {
     try {
@@ -46,10 +46,10 @@ public final class Readmission {
   }
 
   /**
-   * Throws a {@link ControlException} unless the node may come back.
+   * Throws a {@link ControlException} unless the node may rejoin.
    *
-   * @param node as the leader has it; null if it does not
-   * @param role the role for its certificate
+   * @param node the node in the leader's state; null if it is not there
+   * @param role the role for its new certificate
    * @param granted the role that the token is for
    */
   public static void require(NodeId id, @Nullable Node node, NodeRole role, NodeRole granted) {
@@ -66,7 +66,7 @@ public final class Readmission {
               .formatted(id));
     }
     if (node.isReady()) {
-      // A retry succeeds if the leader has only not noticed yet that the node is away.
+      // Status 503, because a retry succeeds once the leader notices that the node is down.
       throw new ControlException(
           503,
           "node %s is connected to the swarm (expected: down); is this host a copy of it?"

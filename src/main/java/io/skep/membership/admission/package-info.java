@@ -1,4 +1,4 @@
-/** Which nodes may join and connect, and the certificates that they get. */
+/** Decides which nodes may join and connect, and issues their certificates. */
 @NullMarked
 package io.skep.membership.admission;
 

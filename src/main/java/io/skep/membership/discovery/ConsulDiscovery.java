@@ -5,7 +5,7 @@ import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
 
-/** A key of Consul's KV store. The token is that in {@code CONSUL_HTTP_TOKEN}. */
+/** Stores the managers' addresses in Consul's KV store, using {@code CONSUL_HTTP_TOKEN} if set. */
 record ConsulDiscovery(HttpStore store) implements Discovery {
   @Override
   public List<String> find() throws IOException {

@@ -10,23 +10,22 @@ import java.util.Set;
 import java.util.StringJoiner;
 import java.util.stream.Stream;
 
-/** A place that knows the control addresses of managers. Methods block for some seconds at most. */
+/** A source of the managers' control addresses. Methods block for a few seconds at most. */
 @FunctionalInterface
 public interface Discovery {
-  /** What the names of such places start with. */
   String SCHEME = "discovery://";
 
   /** Returns addresses as {@code host:port}, or hosts alone for the default port. */
   List<String> find() throws IOException;
 
-  /** Stores the present addresses, if this place can be written to. */
+  /** Stores the managers' current addresses, if this source is writable. */
   default void announce(List<String> managers) throws IOException {}
 
   /**
-   * Stores the addresses unless the place has only those of other managers. A swarm that was
-   * restored with the settings of another must not take that one's place.
+   * Stores the addresses unless the source lists only other managers, because a swarm that was
+   * restored with another swarm's settings must not overwrite that swarm's entry.
    *
-   * @throws IOException with the other addresses, if that is so
+   * @throws IOException if the source lists only other managers; the message names them
    */
   default void announceUnlessTaken(List<String> managers) throws IOException {
     if (!isWritable()) {
@@ -47,10 +46,7 @@ public interface Discovery {
     return false;
   }
 
-  /**
-   * Parses {@code discovery://KIND/WHERE}; throws {@link IllegalArgumentException} with what was
-   * expected.
-   */
+  /** Parses {@code discovery://KIND/WHERE}; throws {@link IllegalArgumentException} if invalid. */
   static Discovery of(String name) {
     String[] parts =
         name.startsWith(SCHEME) ? name.substring(SCHEME.length()).split("/", 2) : new String[0];
@@ -70,7 +66,7 @@ public interface Discovery {
     };
   }
 
-  /** Splits a list at commas, semicolons and blanks; comments begin with {@code #}. */
+  /** Splits a list at commas, semicolons and whitespace; comments begin with {@code #}. */
   static List<String> addresses(String text) {
     return Stream.of(text.replaceAll("#.*", "").split("[,;\\s\\h]+"))
         .map(TextFile::trimmed)
@@ -78,7 +74,7 @@ public interface Discovery {
         .toList();
   }
 
-  /** Returns what all places know; throws with their reasons if that is nothing. */
+  /** Returns the addresses from all sources; throws with their errors if none has any. */
   static List<String> findAll(List<Discovery> places) throws IOException {
     Set<String> found = new LinkedHashSet<>();
     StringJoiner reasons =

@@ -9,8 +9,8 @@ import org.xbill.DNS.SRVRecord;
 import org.xbill.DNS.Type;
 
 /**
- * The SRV records of a name that starts with an underscore; else all addresses of {@code
- * NAME[:PORT]}.
+ * Finds managers in DNS: by SRV records if the name starts with an underscore, otherwise by the
+ * address records of {@code NAME[:PORT]}.
  */
 record DnsDiscovery(String name) implements Discovery {
   @Override

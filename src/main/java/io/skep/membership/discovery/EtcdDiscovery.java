@@ -8,8 +8,8 @@ import java.nio.charset.StandardCharsets;
 import java.util.List;
 
 /**
- * A key of etcd, by the JSON gateway of its API v3. {@code ETCDCTL_USER} may have {@code
- * NAME:PASSWORD}.
+ * Stores the managers' addresses under a key of etcd, through the JSON gateway of its v3 API.
+ * Authenticates if {@code ETCDCTL_USER} is set to {@code NAME:PASSWORD}.
  */
 record EtcdDiscovery(HttpStore store) implements Discovery {
   @Override
@@ -20,7 +20,7 @@ record EtcdDiscovery(HttpStore store) implements Discovery {
         : Discovery.addresses(new String(value, StandardCharsets.UTF_8));
   }
 
-  /** Writes only changes, as etcd keeps every revision. */
+  /** Writes only if the addresses have changed, because etcd keeps every revision. */
   @Override
   public void announce(List<String> managers) throws IOException {
     if (!find().equals(managers)) {

@@ -11,7 +11,7 @@ import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 
-/** A key in a store with an HTTP API. */
+/** An HTTP client for the etcd or Consul key that holds the managers' addresses. */
 record HttpStore(URI server, String key, StoreTls tls) {
   private static final Duration CONNECT = Duration.ofSeconds(3);
   private static final Duration PATIENCE = Duration.ofSeconds(6);
@@ -28,7 +28,7 @@ record HttpStore(URI server, String key, StoreTls tls) {
   }
 
   /**
-   * Returns the response, if that is a success. Authorization and body may be empty.
+   * Returns the body of a successful response. Authorization and body may be empty.
    *
    * @throws FileNotFoundException for status 404
    */

@@ -8,7 +8,7 @@ import java.net.http.HttpClient;
 import java.nio.file.Path;
 import java.util.Map;
 
-/** The variables that name the PEM files for TLS, as the store's own client reads them. */
+/** The environment variables in which the etcd and Consul CLIs expect their TLS file paths. */
 enum StoreTls {
   ETCD("ETCDCTL_CACERT", "ETCDCTL_CERT", "ETCDCTL_KEY"),
   CONSUL("CONSUL_CACERT", "CONSUL_CLIENT_CERT", "CONSUL_CLIENT_KEY");
@@ -23,7 +23,7 @@ enum StoreTls {
     this.key = key;
   }
 
-  /** Gives the files to a client, if any are named. */
+  /** Configures TLS on the client from the PEM files, if any variable is set. */
   HttpClient.Builder secured(HttpClient.Builder client, Map<String, String> environment)
       throws IOException {
     String roots = content(environment, authority);

@@ -1,4 +1,4 @@
-/** Finds the addresses of managers. They are only hints: certificates decide whom a node trusts. */
+/** Finds the addresses of managers. They are only hints: trust is based on certificates. */
 @NullMarked
 package io.skep.membership.discovery;
 

@@ -5,20 +5,20 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Chooses the address by which each host is known to the others.
+ * Chooses the address that each host advertises when {@code skep setup} adds it to a swarm.
  *
- * <p>The address of the SSH connection is known to work, and is the default. If that is a public
- * one, a private network is preferred, but only if the hosts have found each other in it: hosts of
- * different providers often have addresses from the same private range.
+ * <p>The address of the SSH connection is known to work, and is the default. If it is public, a
+ * private address is preferred, but only if probes show that the hosts reach each other there,
+ * because hosts of different providers often have addresses from the same private range.
  *
- * @param subnet the one that the user has named; empty for none
+ * @param subnet the subnet that the user has named; empty for none
  * @param ofManager the address of a manager of the swarm to join; empty for a new swarm
  */
 public record AddressChoice(List<HostFacts> hosts, String subnet, Optional<IpAddress> ofManager) {
-  /** Addresses with this many leading bits in common are taken to be of one network. */
+  /** Addresses that share this many leading bits are assumed to be in the same network. */
   private static final int SAME_NETWORK_BITS = 16;
 
-  /** Returns the private addresses of a host that are worth a probe from another. */
+  /** Returns the private addresses of a host that another host should try to reach. */
   public List<IpAddress> toProbe(HostFacts host) {
     boolean hasChoice =
         subnet.isEmpty()
@@ -27,7 +27,7 @@ public record AddressChoice(List<HostFacts> hosts, String subnet, Optional<IpAdd
     return hasChoice ? host.addresses().stream().filter(IpAddress::isPrivate).toList() : List.of();
   }
 
-  /** Returns the address of a host; empty if it has none that suits. */
+  /** Returns the address that a host should advertise; empty if it has no suitable one. */
   public Optional<IpAddress> of(HostFacts host) {
     if (!subnet.isEmpty()) {
       return host.addresses().stream().filter(address -> address.isIn(subnet)).findFirst();
@@ -49,7 +49,7 @@ public record AddressChoice(List<HostFacts> hosts, String subnet, Optional<IpAdd
     return host.all(HostFacts.REACHED_AT).stream().map(IpAddress::new).toList();
   }
 
-  /** An SSH connection over IPv6 says little about the other hosts, so IPv4 comes first. */
+  /** Prefers IPv4, because an SSH connection over IPv6 does not show that other hosts have IPv6. */
   private static Optional<IpAddress> usual(HostFacts host) {
     Optional<IpAddress> ofSsh = IpAddress.parse(host.get(HostFacts.SSH_ADDRESS));
     return ofSsh

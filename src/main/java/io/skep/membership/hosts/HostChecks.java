@@ -9,7 +9,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/** Finds what keeps a host from becoming a node. */
+/** Checks whether a host meets the requirements for {@code skep setup} to make it a node. */
 final class HostChecks {
   private static final Set<String> SYSTEMS = Set.of("debian 12", "debian 13");
   private static final Set<String> ARCHITECTURES = Set.of("amd64", "arm64");
@@ -20,7 +20,7 @@ final class HostChecks {
 
   private HostChecks() {}
 
-  /** Returns each reason with the value and what was expected. */
+  /** Returns a message for each unmet requirement. Skep's HTTP proxy needs ports 80 and 443. */
   static List<String> of(HostFacts host, boolean getsProxy) {
     List<String> faults = new ArrayList<>();
     BiConsumer<Boolean, String> require =

@@ -10,32 +10,31 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * What a script has found on a host.
+ * The facts about a host (system, addresses, state of Skep) that a script has gathered over SSH.
  *
  * @param login {@code USER@HOST}, as the user has given it
- * @param values the lines of the script by their first word
+ * @param values the script's output lines, grouped by their first word
  */
 public record HostFacts(String login, Map<String, List<String>> values) {
-  /** The address at which the SSH connection has arrived. */
+  /** The host's local address of the SSH connection. */
   public static final String SSH_ADDRESS = "ssh-address";
 
   /** By how many seconds the host's clock is ahead of the client's. */
   public static final String CLOCK_OFFSET = "clock-offset";
 
-  /** A private address at which another host has found this one's SSH server. */
+  /** A private address at which another host has reached this host's SSH server. */
   public static final String REACHED_AT = "reached-at";
 
-  /** The ID of its node, if its daemon answers and is in a swarm. */
+  /** The host's node ID, if its daemon responds and is in a swarm. */
   public static final String NODE = "node";
 
-  /** The {@code LocalNodeState} of its daemon; empty if that does not answer. */
+  /** The {@code LocalNodeState} of the host's daemon; empty if the daemon does not respond. */
   public static final String NODE_STATE = "node-state";
 
   /** The devices of container engines and hypervisors, whose addresses no other host reaches. */
   private static final Pattern LOCAL_DEVICE =
       Pattern.compile("(docker|br-|ov\\d|skep|virbr|lxc|lxd|cni|podman|veth).*");
 
-  /** Copies the map. */
   public HostFacts {
     values = Map.copyOf(values);
   }
@@ -67,7 +66,7 @@ public record HostFacts(String login, Map<String, List<String>> values) {
     return values.getOrDefault(name, List.of());
   }
 
-  /** Returns a value; empty if the script has found none. */
+  /** Returns the first value with this name; empty if the script has found none. */
   public String get(String name) {
     return all(name).stream().findFirst().orElse("");
   }
@@ -93,7 +92,10 @@ public record HostFacts(String login, Map<String, List<String>> values) {
         .toList();
   }
 
-  /** A route is a device, a network and a mask, as /proc/net/route has them: in host byte order. */
+  /**
+   * Whether a route puts the address on a {@link #LOCAL_DEVICE}. A route has a device, a network
+   * and a mask, in hex and host byte order as in /proc/net/route.
+   */
   private static boolean isLocal(String route, IpAddress address) {
     String[] parts = route.split(" ", -1);
     if (!route.matches("\\S+ \\p{XDigit}{8} \\p{XDigit}{8}")

@@ -12,7 +12,7 @@ public record IpAddress(String text) {
   private static final List<String> PRIVATE =
       List.of("10.0.0.0/8", "172.16.0.0/12", "192.168.0.0/16", "100.64.0.0/10", "fc00::/7");
 
-  /** Parses an address without asking DNS; empty for any other text, and for a loopback address. */
+  /** Parses an IP literal; empty for other text and for loopback, link-local or wildcard ones. */
   public static Optional<IpAddress> parse(String text) {
     try {
       InetAddress address = InetAddress.ofLiteral(text);
@@ -47,13 +47,13 @@ public record IpAddress(String text) {
     return PRIVATE.stream().anyMatch(this::isIn);
   }
 
-  /** Whether it is in a subnet, which must be valid. */
+  /** Whether this address is in a subnet, which must be valid. */
   public boolean isIn(String cidr) {
     String[] parts = cidr.split("/", -1);
     return commonBits(new IpAddress(parts[0])) >= Integer.parseInt(parts[1]);
   }
 
-  /** Returns how many leading bits it shares with another; -1 if their families differ. */
+  /** Returns the length of the common prefix in bits; -1 if the address families differ. */
   public int commonBits(IpAddress other) {
     return isIpv6() == other.isIpv6() ? bits() - number().xor(other.number()).bitLength() : -1;
   }
@@ -62,7 +62,6 @@ public record IpAddress(String text) {
     return new BigInteger(1, InetAddress.ofLiteral(text).getAddress());
   }
 
-  /** Returns it with a port, as Docker's API takes it. */
   public String withPort(int port) {
     return (isIpv6() ? "[" + text + "]" : text) + ":" + port;
   }

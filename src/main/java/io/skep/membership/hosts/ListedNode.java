@@ -6,10 +6,10 @@ import java.util.HashMap;
 import java.util.Map;
 
 /**
- * A node as a manager lists it.
+ * A node as returned by a manager's {@code GET /nodes}.
  *
- * @param isManager whether its spec asks for that role
- * @param isReachable whether it takes part in Raft, and the leader reaches it
+ * @param isManager whether the role in the node's spec is manager
+ * @param isReachable whether the node is a Raft member that the leader can reach
  */
 public record ListedNode(
     String id,
@@ -21,12 +21,10 @@ public record ListedNode(
     String state,
     String availability,
     Map<String, String> labels) {
-  /** Copies the map. */
   public ListedNode {
     labels = Map.copyOf(labels);
   }
 
-  /** Reads an element of the answer to {@code GET /nodes}. */
   public static ListedNode of(JsonNode node) {
     Map<String, String> labels = new HashMap<>();
     node.at("/Spec/Labels").forEachEntry((key, value) -> labels.put(key, value.asText()));
@@ -44,7 +42,7 @@ public record ListedNode(
         labels);
   }
 
-  /** Whether it is ready, and as a manager also reachable. */
+  /** Whether the node is ready and, if it is a manager, reachable. */
   public boolean isUp() {
     return state.equals("ready") && (isReachable || !isManager);
   }

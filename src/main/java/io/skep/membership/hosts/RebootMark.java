@@ -8,19 +8,19 @@ import java.time.temporal.ChronoUnit;
 import java.util.Optional;
 
 /**
- * The label of a node that {@code skep reboot} has not finished with. As the swarm keeps it, an
- * interrupted run can be resumed from any client, and reboots no host twice.
+ * The label on a node that {@code skep reboot} has not finished with. Because the swarm stores it,
+ * an interrupted run can be resumed from any client, and reboots no host twice.
  *
- * @param boot the ID of the boot that the host had when the run began
- * @param availability the one that the node gets back after its drain
+ * @param boot the host's boot ID when the run began
+ * @param availability the availability to restore after the node's drain
  */
 public record RebootMark(Instant began, String boot, String availability) {
   public static final String LABEL = Maintenance.REBOOT_LABEL;
 
-  /** A later command is a new wish, and reboots every host that it names. */
+  /** A command after this time starts a new run, and reboots every host that it names. */
   private static final Duration MAX_RESUME_AGE = Duration.ofDays(1);
 
-  /** Returns the mark of a node; empty if it has none that can be read. */
+  /** Parses a node's label; empty if it is missing or malformed. */
   public static Optional<RebootMark> of(ListedNode node) {
     String[] parts = node.labels().getOrDefault(LABEL, "").split(" ", -1);
     try {
@@ -33,8 +33,8 @@ public record RebootMark(Instant began, String boot, String availability) {
   }
 
   /**
-   * Returns the availability that a node has apart from a reboot. Only a node under maintenance has
-   * been drained by one; any other may have been changed by an operator since it was marked.
+   * Returns the availability to restore after a reboot. The stored value applies only while the
+   * node is drained for maintenance, because otherwise an operator may have changed it since.
    */
   public static String ownAvailability(ListedNode node) {
     return of(node)
@@ -43,7 +43,7 @@ public record RebootMark(Instant began, String boot, String availability) {
         .orElse(node.availability());
   }
 
-  /** Whether a command at this time goes on with the run that has set the mark. */
+  /** Whether a command at this time resumes the run that set the label. */
   public boolean isResumedAt(Instant now) {
     return now.isBefore(began.plus(MAX_RESUME_AGE));
   }

@@ -5,13 +5,13 @@ import io.skep.model.spec.StoppedLabel;
 import java.util.List;
 
 /**
- * How many tasks of a service run, as a manager lists it.
+ * The running and desired task counts of a service, compared before and after a node's downtime.
  *
- * @param restarts whether its tasks start again however they have ended
+ * @param restarts whether the service's restart condition is {@code any}
  */
 public record ServiceCount(
     String name, long running, long desired, boolean restarts, boolean isUpdating) {
-  /** Reads the answer to {@code GET /services?status=true}, without jobs and stopped services. */
+  /** Parses the response to {@code GET /services?status=true}; skips jobs and stopped services. */
   public static List<ServiceCount> of(JsonNode services) {
     return services
         .valueStream()
@@ -35,16 +35,16 @@ public record ServiceCount(
   }
 
   /**
-   * Whether it has the tasks that it had before a node was away, or all that it wants now. A
-   * service that lacked tasks before need not gain any.
+   * Whether the service runs as many tasks as before a node's downtime, or all that it desires now.
+   * A service that was short of tasks before need not gain any.
    */
   public boolean isBack(ServiceCount before) {
     return running >= Math.min(desired, before.running);
   }
 
   /**
-   * Returns what to expect of it when an interrupted run is resumed, and its earlier count is not
-   * known: all tasks, unless it may have ended by itself.
+   * Returns the baseline for a resumed run, whose earlier count is unknown: all desired tasks, or
+   * the current count if tasks may have ended without being restarted.
    */
   public ServiceCount asIfComplete() {
     return restarts ? new ServiceCount(name, Long.MAX_VALUE, desired, true, isUpdating) : this;

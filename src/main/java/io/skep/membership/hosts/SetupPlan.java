@@ -11,14 +11,14 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What {@code skep setup} does to hosts. It follows from what the hosts and their swarm have now,
- * so a run that was interrupted gets a plan for the rest.
+ * The changes that {@code skep setup} makes to turn hosts into a swarm. They follow from the
+ * current state of the hosts and the swarm, so a rerun after an interruption plans only the rest.
  *
  * @param steps one for each host, in the order of the joins
- * @param removals the nodes that are lost, and are removed first
+ * @param removals the lost nodes, which are removed first
  * @param promotions the workers of the swarm that become managers
  * @param encrypts whether the swarm's networks are encrypted by default
- * @param refusals why nothing may be changed; none if the plan can be carried out
+ * @param refusals the errors that prevent any change; empty if the plan can be carried out
  */
 public record SetupPlan(
     List<Step> steps,
@@ -27,7 +27,7 @@ public record SetupPlan(
     boolean encrypts,
     List<String> notes,
     List<String> refusals) {
-  /** The label of a swarm that {@code skep setup} has created, and whose defaults it keeps up. */
+  /** Marks a swarm that {@code skep setup} has created, and whose defaults it maintains. */
   public static final String LABEL = "io.skep.setup";
 
   public static final int MAX_HOSTS = 100;
@@ -43,16 +43,17 @@ public record SetupPlan(
     IS_MEMBER
   }
 
-  /** The work on one host. */
   public record Step(HostFacts host, String address, Entry entry) {}
 
-  /** A slot with its data on a node, and its value of {@link DataPolicy#LABEL}. */
+  /** A service slot whose volumes are on a node, with its {@link DataPolicy#LABEL} value. */
   public record SlotData(String slot, String node, String policy) {}
 
-  /** A swarm that exists, with the labels of its spec. */
+  /** An existing swarm, with the labels of its spec. */
   public record Swarm(
       String id, Map<String, String> labels, List<ListedNode> nodes, List<SlotData> data) {
-    /** Whether {@code skep setup} has created it. Any other keeps its roles and its defaults. */
+    /**
+     * Whether {@code skep setup} created this swarm. Other swarms keep their roles and defaults.
+     */
     public boolean isOwn() {
       return labels.containsKey(LABEL);
     }
@@ -71,10 +72,10 @@ public record SetupPlan(
   }
 
   /**
-   * What the user has asked for.
+   * The options of {@code skep setup}.
    *
-   * @param managers how many the swarm should have; 0 for the usual number
-   * @param subnet that of the hosts' addresses; empty to have them chosen
+   * @param managers how many managers the swarm should have; 0 for the default
+   * @param subnet the subnet of the addresses to advertise; empty to choose them automatically
    * @param lost the names or IDs of the nodes to remove
    */
   public record Request(
@@ -137,13 +138,14 @@ public record SetupPlan(
       String address = addresses.of(host).map(IpAddress::text).orElse("");
       obstacles(host, address, request, staying)
           .forEach(fault -> refusals.add(host.login() + ": " + fault));
-      // A host that was installed anew takes the place of its former node.
+      // A reinstalled host replaces the down node that has the same address.
       staying.stream()
           .filter(it -> it.isDown() && it.address().equals(address))
           .forEach(removals::add);
       staying.removeAll(removals);
       joins.add(new Step(host, address, Entry.JOINS_AS_WORKER));
     }
+    // A slot's data policy says whether it may start empty elsewhere: freely, never, or later.
     for (ListedNode node : removals) {
       Stream.ofNullable(swarm)
           .flatMap(it -> it.data().stream())
@@ -205,8 +207,8 @@ public record SetupPlan(
   }
 
   /**
-   * A swarm gets three managers once it has three nodes, as two are no safer than one. A swarm that
-   * was made by hand only gets a manager back for each that is removed.
+   * Returns how many managers to add. A swarm gets three once it has three nodes, because two are
+   * no safer than one. A swarm created by hand only gets a replacement for each removed manager.
    */
   private static int missingManagers(
       Request request,
@@ -265,7 +267,7 @@ public record SetupPlan(
     return faults;
   }
 
-  /** Returns what is wrong with the hosts as a group. */
+  /** Returns the conflicts between hosts: duplicates, equal host names and clock skew. */
   private static List<String> conflicts(List<HostFacts> hosts) {
     List<String> faults = new ArrayList<>();
     for (int i = 0; i < hosts.size(); i++) {

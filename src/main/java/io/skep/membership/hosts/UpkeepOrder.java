@@ -4,13 +4,13 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 
-/** Decides which node is upgraded or rebooted next, and whether the swarm can do without it. */
+/** Orders the nodes for a rolling upgrade or reboot, and checks whether one may be stopped. */
 public final class UpkeepOrder {
   private UpkeepOrder() {}
 
   /**
-   * Sorts nodes: first one that an earlier run has left unfinished, then workers, and the leader
-   * last. Callers sort again before each node, as the leader may have changed.
+   * Sorts nodes: first any that an earlier run left under maintenance, then workers, and the leader
+   * last. Callers sort again before each node, because the leader may have changed.
    */
   public static List<ListedNode> sorted(List<ListedNode> nodes) {
     return nodes.stream()
@@ -22,7 +22,7 @@ public final class UpkeepOrder {
         .toList();
   }
 
-  /** Whether a swarm has too few managers to work while any one of them is away. */
+  /** Whether a swarm has too few managers to keep its quorum while one of them is down. */
   public static boolean pausesCommands(List<ListedNode> all) {
     return all.stream().filter(ListedNode::isManager).count() < 3;
   }

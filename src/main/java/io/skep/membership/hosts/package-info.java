@@ -1,4 +1,4 @@
-/** The rules by which hosts become a swarm, and are upgraded and rebooted in turn. */
+/** Plans how hosts are set up as a swarm, and upgraded and rebooted one at a time. */
 @NullMarked
 package io.skep.membership.hosts;
 
