@@ -30,12 +30,10 @@ public final class AesGcmCipher implements PayloadCipher {
   private final byte[] random = new byte[RANDOM_BYTES];
   private final AtomicLong counter = new AtomicLong();
 
-  /** Not one for each thread: a request has a new thread, and a new cipher expands the key. */
+  /** A pool, not a thread local: each request has a new thread, and key expansion is costly. */
   private final Queue<Cipher> idle = new ArrayBlockingQueue<>(16);
 
   /**
-   * Creates a cipher.
-   *
    * @param key 32 bytes, which are copied
    */
   public AesGcmCipher(byte[] key) {

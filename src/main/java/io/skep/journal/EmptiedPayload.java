@@ -4,11 +4,10 @@ import java.util.Arrays;
 import java.util.Optional;
 
 /**
- * What is stored in place of an encrypted payload that was removed: a zero and the SHA-256 of the
- * payload. Encrypted payloads start with the number of their key, which is never zero.
+ * The marker stored in place of an event payload that history retention has removed: a zero byte
+ * and the payload's SHA-256. Encrypted payloads start with their key number, which is never zero.
  */
 public final class EmptiedPayload {
-  /** The length of a SHA-256 in bytes. */
   public static final int DIGEST_BYTES = 32;
 
   private static final int MARK = 0;
@@ -23,7 +22,7 @@ public final class EmptiedPayload {
     return stored;
   }
 
-  /** Returns the digest of a removed payload; empty if the payload is there. */
+  /** Returns the digest if the bytes are such a marker; empty if they are a real payload. */
   public static Optional<byte[]> digestIn(byte[] stored) {
     return stored.length == 1 + DIGEST_BYTES && stored[0] == MARK
         ? Optional.of(Arrays.copyOfRange(stored, 1, stored.length))

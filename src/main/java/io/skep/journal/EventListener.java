@@ -9,8 +9,8 @@ public interface EventListener {
   /**
    * Handles the next events.
    *
-   * <p>If it throws a {@link JournalUnavailableException}, it gets the same events again after a
-   * while, so it must not have handled any of them before.
+   * <p>If this method throws {@link JournalUnavailableException}, the same events are delivered
+   * again after a delay, so it must not have handled any of them.
    *
    * @param events at least one event, in index order, following the previous batch without a gap
    */

@@ -17,8 +17,8 @@ public interface EventLog {
   long lastIndex();
 
   /**
-   * The highest index that this manager has ever seen. It is above {@link #lastIndex} while the log
-   * is still being read from a database, or if that has lost events.
+   * The highest index that this manager has ever seen. It exceeds {@link #lastIndex} while the log
+   * is still being read from a database, or if the database has lost events.
    */
   default long highestSeen() {
     return lastIndex();
@@ -29,19 +29,19 @@ public interface EventLog {
     return 0;
   }
 
-  /** The events up to {@link #archived} that the log still has, in order and read lazily. */
+  /** The events up to {@link #archived} that are still in the log, in order and read lazily. */
   default Stream<StoredEvent> kept() {
     return Stream.empty();
   }
 
-  /** Whether an entity has lost events to the archive, and still has others. */
+  /** Whether some, but not all, of an entity's events have left the log for the archive. */
   default boolean isShortened(String persistenceId) {
     return false;
   }
 
   /**
    * Returns the events after an index, in index order. A reader that is behind {@link #archived}
-   * gets the kept events, and then a {@link LogStart#standIn} on a page of its own.
+   * gets the retained events, and then a {@link LogStart#standIn} in a result of its own.
    *
    * @param afterIndex the last known index, 0 to start with the first event
    * @param limit the maximum number of events, at least 1
@@ -86,7 +86,6 @@ public interface EventLog {
    */
   Subscription subscribe(long afterIndex, EventListener listener);
 
-  /** An active subscription. */
   interface Subscription extends AutoCloseable {
     @Override
     void close();

@@ -67,17 +67,14 @@ final class EventManifests {
     }
   }
 
-  /** All names with their types. */
   static Map<String, Class<?>> all() {
     return BY_NAME;
   }
 
-  /** The manifest for events of this type. */
   static Manifest of(Class<?> type) {
     return require(BY_CLASS.get(type), type.getName(), "a type of the table in EventManifests");
   }
 
-  /** The type for this name. */
   static Class<?> typeOf(String name) {
     return require(BY_NAME.get(name), name, "a name of the table in EventManifests");
   }
@@ -89,7 +86,7 @@ final class EventManifests {
     return found;
   }
 
-  /** The journal writes down terms in a form of its own. */
+  /** Lists a kind's event types. Terms have none, as the journal serializes their event itself. */
   static Stream<Map.Entry<Class<?>, Manifest>> ofKind(EntityKind kind) {
     return switch (kind) {
       case SWARM ->

@@ -6,7 +6,7 @@ import java.util.Map;
 import java.util.function.UnaryOperator;
 
 /**
- * Converts older formats of events, with one step for each former version.
+ * Converts events stored in older formats, with one step for each older version.
  *
  * <p>A step converts the JSON tree of an event from its version to the next. Steps must never be
  * changed or removed; a test reads a stored sample of each version.
@@ -17,7 +17,9 @@ final class EventMigrations {
 
   private final Map<Manifest, UnaryOperator<JsonNode>> steps;
 
-  /** Creates migrations from steps, each with the manifest that it converts from. */
+  /**
+   * @param steps each step, keyed by the manifest that it converts from
+   */
   EventMigrations(Map<Manifest, UnaryOperator<JsonNode>> steps) {
     this.steps = Map.copyOf(steps);
   }

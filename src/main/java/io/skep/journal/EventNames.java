@@ -12,7 +12,7 @@ import java.util.TreeSet;
 public final class EventNames {
   private static final String TERM_OPENED = "term-opened";
 
-  /** Not stored: the stored event keeps its name when its content is removed. */
+  /** The name for an event whose payload retention has removed. Only displayed, never stored. */
   private static final String EMPTIED = "content-removed";
 
   private EventNames() {}
@@ -26,14 +26,14 @@ public final class EventNames {
     };
   }
 
-  /** Returns the version of the event's form, from 1. */
+  /** Returns the version of the event's stored format, from 1. */
   public static int version(Object event) {
     return event instanceof TermOpened || event instanceof EmptiedEvent
         ? 1
         : EventManifests.of(event.getClass()).version();
   }
 
-  /** Returns the types of the events that objects of this kind have, by their names. */
+  /** Returns the event types of a kind of entity, keyed by name. */
   public static SortedMap<String, Class<?>> ofKind(EntityKind kind) {
     SortedMap<String, Class<?>> types = new TreeMap<>(Map.of(EMPTIED, EmptiedEvent.class));
     EventManifests.ofKind(kind).forEach(each -> types.put(each.getValue().name(), each.getKey()));
@@ -43,7 +43,6 @@ public final class EventNames {
     return types;
   }
 
-  /** Returns all names. */
   public static Set<String> all() {
     Set<String> names = new TreeSet<>(EventManifests.all().keySet());
     names.add(TERM_OPENED);

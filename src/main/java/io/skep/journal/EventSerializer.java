@@ -51,7 +51,7 @@ public final class EventSerializer extends SerializerWithStringManifest {
     this.migrations = migrations;
   }
 
-  /** Builds the readers of the events with which every log begins. */
+  /** Warms up Jackson's readers for the events with which every log begins. */
   public static void prepareReaders() {
     Stream.of(Meta.class, SwarmInitialized.class, NodeJoined.class, NetworkCreated.class)
         .forEach(CBOR::readerFor);

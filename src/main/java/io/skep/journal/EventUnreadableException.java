@@ -4,12 +4,10 @@ package io.skep.journal;
 public final class EventUnreadableException extends RuntimeException {
   private static final long serialVersionUID = 1L;
 
-  /** Creates an exception with the event and the reason, and a cause. */
   public EventUnreadableException(String message, Throwable cause) {
     super(message, cause);
   }
 
-  /** Creates an exception with the event and the reason. */
   public EventUnreadableException(String message) {
     super(message);
   }

@@ -8,22 +8,16 @@ package io.skep.journal;
 public final class JournalUnavailableException extends RuntimeException {
   private static final long serialVersionUID = 1L;
 
-  /** The reason why writes are refused. */
   public enum Reason {
     /** The journal's disk is full; writes resume when there is space again. */
     DISK_FULL,
     /** The disk has failed; writes resume after a restart with a working disk. */
     IO_ERROR,
-    /**
-     * The journal's database does not respond or has lost events; writes resume when it is well.
-     */
+    /** The database does not respond or has lost events; writes resume when that is fixed. */
     DATABASE,
-    /**
-     * The database contains the events of another swarm; the operator must configure another
-     * keyspace.
-     */
+    /** The keyspace contains another swarm's events; the operator must configure a new one. */
     ANOTHER_SWARM,
-    /** The leader lacks events that this manager has; the operator must choose between them. */
+    /** The leader is missing events that this manager has; the operator must choose one history. */
     DIVERGED,
     /** Too many writes are waiting. */
     OVERLOADED,
@@ -35,18 +29,16 @@ public final class JournalUnavailableException extends RuntimeException {
 
   private final Reason reason;
 
-  /** Creates an exception with a reason for programs and a message for users. */
   public JournalUnavailableException(Reason reason, String message) {
     super(message);
     this.reason = reason;
   }
 
-  /** The reason why writes are refused. */
   public Reason reason() {
     return reason;
   }
 
-  /** Whether waiting cannot help. */
+  /** Whether the failure is permanent, so that retrying cannot help. */
   public boolean isForGood() {
     return reason() == Reason.ANOTHER_SWARM;
   }

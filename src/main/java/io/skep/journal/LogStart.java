@@ -3,20 +3,20 @@ package io.skep.journal;
 import java.time.Instant;
 
 /**
- * The last event that has moved to an archive. The log has no gaps after it, and only single events
- * before it.
+ * Where the gapless part of the event log starts: at the last event that was moved to an archive.
+ * Before it, the log retains only individual events.
  *
- * @param index 0 if the log is whole
+ * @param index that event's index; 0 if nothing is archived
  * @param writtenAt when that event was written, in milliseconds since 1970
  */
 public record LogStart(long index, long writtenAt) {
-  /** The start of a whole log. */
+  /** The start of a log of which nothing is archived. */
   public static final LogStart NONE = new LogStart(0, 0);
 
-  /** The entity of {@link #standIn}. */
+  /** The persistence ID of the {@link #standIn} event. */
   public static final String PERSISTENCE_ID = "skep|start";
 
-  /** Returns what a reader of the log gets in place of that event; this record is its payload. */
+  /** Returns what readers get instead of the archived event; its payload is this record. */
   public StoredEvent standIn() {
     return StoredEvent.of(index, 0, Instant.ofEpochMilli(writtenAt), PERSISTENCE_ID, 0, this);
   }

@@ -37,7 +37,6 @@ public final class LogSubscription implements EventLog.Subscription {
     this.thread = Thread.ofPlatform().daemon().name("skep-log-follower").unstarted(this::follow);
   }
 
-  /** Starts the thread. */
   public void start() {
     thread.start();
   }

@@ -10,7 +10,7 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 import java.util.stream.StreamSupport;
 
-/** Joins pages to a stream that reads the next page only when it is needed, and holds only one. */
+/** A lazy stream over paged results, which fetches a page only when needed and holds just one. */
 public final class Pages<T> extends Spliterators.AbstractSpliterator<T> {
   private final Function<T, List<T>> after;
   private Supplier<List<T>> next;

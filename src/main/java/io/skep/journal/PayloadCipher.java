@@ -9,10 +9,9 @@ package io.skep.journal;
 public interface PayloadCipher {
 
   /**
-   * Encrypts a payload for a place. It can only be decrypted with the same place, which prevents
-   * that payloads are swapped.
+   * Encrypts a payload. Decrypting needs the same context, so that payloads cannot be swapped.
    *
-   * @param place identifies the entity and the number of the event or snapshot
+   * @param place identifies the entity and the sequence number of the event or snapshot
    */
   byte[] seal(byte[] payload, String place);
 

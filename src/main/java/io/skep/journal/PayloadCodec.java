@@ -1,6 +1,6 @@
 package io.skep.journal;
 
-/** Serializes payloads. The implementation in the product uses Pekko's serializers. */
+/** Serializes the payloads of events and snapshots. In production, Pekko's serializers do this. */
 public interface PayloadCodec {
 
   /** Serializes a payload with the serializer for its class. */

@@ -5,7 +5,6 @@ package io.skep.journal;
  * another has written.
  */
 public final class PayloadKey {
-  /** The length of a key in bytes. */
   public static final int BYTES = 32;
 
   private final byte[] bytes;

@@ -14,7 +14,6 @@ import org.apache.pekko.serialization.Serializers;
 public final class PekkoPayloads implements PayloadCodec {
   private final Serialization serialization;
 
-  /** Uses the serializers of this actor system. */
   public PekkoPayloads(ExtendedActorSystem system) {
     this.serialization = SerializationExtension.get(system);
   }

@@ -20,7 +20,6 @@ public final class RecentEvents {
   private long oldest = 1;
   private long newest;
 
-  /** Creates an empty cache. */
   public RecentEvents() {}
 
   /** Adds the next committed event, which has this many bytes in the store. */
@@ -48,8 +47,8 @@ public final class RecentEvents {
   }
 
   /**
-   * Forgets all events if the store has returned one whose payload was removed. Otherwise a reader
-   * could get later events of the same object from here, still with their payloads.
+   * Clears the cache if any of these events from the store has had its payload removed. Otherwise a
+   * reader could get later events of the same entity from the cache, still with their payloads.
    */
   public synchronized void check(List<StoredEvent> stored) {
     if (stored.stream().anyMatch(StoredEvent::isEmptied)) {

@@ -12,8 +12,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * A committed event with its index in the log.
  *
- * <p>The payload is decrypted and deserialized when it is first requested. The retention may have
- * removed it; then its SHA-256 is left.
+ * <p>The payload is decrypted and deserialized when it is first requested. History retention may
+ * have removed the payload and left only its SHA-256; the event is then called "emptied".
  */
 public final class StoredEvent {
   private final long index;
@@ -84,7 +84,7 @@ public final class StoredEvent {
     this.removed = removed;
   }
 
-  /** Returns the same event without its payload, of which only this SHA-256 is left. */
+  /** Returns a copy without the payload, which has only the payload's SHA-256. */
   public StoredEvent emptied(byte[] digest) {
     return new StoredEvent(
         index,
@@ -102,7 +102,7 @@ public final class StoredEvent {
         place);
   }
 
-  /** Returns the same event in another place. */
+  /** Returns a copy with another position relative to the archived part of the log. */
   public StoredEvent placed(EventPlace other) {
     return new StoredEvent(
         index,
@@ -183,7 +183,6 @@ public final class StoredEvent {
     return serializerId;
   }
 
-  /** Whether the retention has removed the payload. */
   public boolean isEmptied() {
     return removed != null;
   }

@@ -11,13 +11,9 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongConsumer;
 
-/**
- * The journal of a swarm, independent of where the events are stored.
- *
- * <p>Thread-safe.
- */
+/** A swarm's event store: the event log, leadership and membership, on any storage. Thread-safe. */
 public interface SwarmJournal extends AutoCloseable {
-  /** The folder in a journal's directory whose files only hold space, see {@link #makeRoom}. */
+  /** The subdirectory of the journal whose files only reserve disk space for {@link #makeRoom}. */
   String RESERVE = "reserve";
 
   /** All events, in order. */
@@ -32,21 +28,21 @@ public interface SwarmJournal extends AutoCloseable {
   /** The managers and changes of their membership. */
   Managers managers();
 
-  /** Why writes are refused at present; empty if they are accepted. */
+  /** Why writes are currently refused; empty if they are accepted. */
   Optional<JournalUnavailableException> unavailable();
 
   /**
-   * Lets a journal with a full disk write some more, from its reserve, for a request that may free
-   * space. Completes at once if the disk is not full, and otherwise when the journal can write or
-   * has given up; never fails.
+   * Releases reserved disk space so that a journal with a full disk can accept a request that may
+   * free space. Completes immediately if the disk is not full, and otherwise when the journal can
+   * write again or the attempt has failed; never completes exceptionally.
    */
   default CompletionStage<Void> makeRoom() {
     return CompletableFuture.completedStage(null);
   }
 
   /**
-   * How long the oldest write has been waiting for its result. Zero if none does, or if the journal
-   * becomes {@link #unavailable} when writes wait too long.
+   * How long the oldest pending write has been waiting. Zero if there is none, or if this journal
+   * reports slow writes through {@link #unavailable} instead.
    */
   default Duration longestWait() {
     return Duration.ZERO;
@@ -73,8 +69,8 @@ public interface SwarmJournal extends AutoCloseable {
   CompletionStage<OptionalLong> lengthIfLeading();
 
   /**
-   * Informs another manager at once about everything that was committed before this call. Otherwise
-   * it learns of it some milliseconds later. Has no effect if this manager is not the leader.
+   * Tells another manager immediately about everything committed before this call, which it would
+   * otherwise learn a few milliseconds later. Does nothing if this manager is not the leader.
    */
   default void spread(String manager) {}
 
@@ -85,19 +81,18 @@ public interface SwarmJournal extends AutoCloseable {
   default void measure(LongConsumer taken) {}
 
   /**
-   * Removes the payloads of an entity's events up to an index, and leaves their SHA-256. The events
-   * stay in the log with all else, but the entity itself no longer sees them, so it must not need
-   * them any more. Has no effect on what was emptied before. Reads from disk, so actors must not
-   * call it.
+   * Removes the payloads of an entity's events up to an index, leaving their SHA-256. The events
+   * stay in the log with their metadata, but the entity no longer replays them, so it must not need
+   * them any more. Idempotent. Reads from disk, so actors must not call it.
    *
    * @return fails if this manager is not the leader, or if the journal is unavailable
    */
   CompletionStage<?> empty(String persistenceId, long toIndex);
 
   /**
-   * Like {@link #empty}, for single events of an entity that goes on, which must not be its first.
-   * Its other events stay as they are, and a replay skips these. {@link EventLog#streamEntity}
-   * returns them without their payloads, or leaves them out if the log is a copy.
+   * Like {@link #empty}, but for individual events of a live entity, excluding its first event. A
+   * replay skips these events and sees the others unchanged. {@link EventLog#streamEntity} returns
+   * them without their payloads, or omits them if the log was copied from another journal.
    *
    * @param indexes of at most a few thousand events
    */
@@ -109,26 +104,23 @@ public interface SwarmJournal extends AutoCloseable {
   }
 
   /**
-   * Moves the start of the log forward, and deletes events up to it without a trace. An entity that
-   * loses its last event is forgotten.
+   * Moves the start of the log forward, and completely deletes the given events up to that start.
+   * An entity whose last event is deleted is forgotten.
    *
-   * @param indexes at most a few thousand, in order. The first call for a start must name none, so
-   *     that readers know of the gaps before there are any
+   * @param indexes at most a few thousand, in order. The first call for a new start must pass none,
+   *     so that readers know about the gaps before there are any
    * @return fails if this manager is not the leader, or if the journal is unavailable
    */
   default CompletionStage<?> remove(LogStart start, List<Long> indexes) {
     throw new UnsupportedOperationException("this journal has no archive");
   }
 
-  /**
-   * The size of the stored events in bytes, without what the retention has removed; empty if the
-   * events are not stored on this manager.
-   */
+  /** The bytes of stored events, without removed payloads; empty if not stored on this manager. */
   default OptionalLong bytes() {
     return OptionalLong.empty();
   }
 
-  /** Returns {@link #bytes} without what is only in memory, which grows when events are emptied. */
+  /** Like {@link #bytes}, but without unflushed data, which grows when payloads are removed. */
   default OptionalLong flushedBytes() {
     return bytes();
   }
@@ -146,11 +138,11 @@ public interface SwarmJournal extends AutoCloseable {
   }
 
   /**
-   * Writes the first events of an entity without an actor, if this journal can. An actor that
-   * starts later recovers only when the write has ended.
+   * Writes the first events of an entity without starting its actor, if this journal supports that.
+   * An actor that starts later recovers only after the write has finished.
    *
-   * @param hasNoActor is asked once later actors would wait
-   * @return empty if nothing was written, such as when the entity has events
+   * @param hasNoActor checked after the point from which a new actor would wait for this write
+   * @return empty if nothing was written, for example because the entity already has events
    */
   default Optional<CompletionStage<?>> begin(
       String persistenceId, List<?> events, BooleanSupplier hasNoActor) {

@@ -20,11 +20,10 @@ public record TermOpened(long term, String node) {
   public static final int SERIALIZER_ID = 0x534b;
 
   /**
-   * Reads the event as either journal writes it, since events are copied between them unchanged.
+   * Reads either journal's format, because events are copied between the journals unchanged.
    *
-   * <p>In Cassandra it begins with the term in 8 bytes, the first of which is 0. In the Raft
-   * journal it begins with the term's lower 7 bits, then the higher ones; the first byte is never
-   * 0.
+   * <p>In Cassandra the event begins with the term in 8 bytes, the first of which is 0. In the Raft
+   * journal it begins with the term as a varint, whose first byte is never 0.
    */
   public static TermOpened read(byte[] bytes) {
     try {
@@ -48,7 +47,7 @@ public record TermOpened(long term, String node) {
     return new TermOpened(term, rest(in));
   }
 
-  /** Returns the form of Cassandra, which {@link #read} reads for both. */
+  /** Serializes in the Cassandra journal's format, which {@link #read} accepts in both journals. */
   public byte[] toBytes() {
     byte[] name = node.getBytes(StandardCharsets.UTF_8);
     return ByteBuffer.allocate(Long.BYTES + name.length).putLong(term).put(name).array();

@@ -4,7 +4,6 @@ package io.skep.journal;
 public final class WriteFencedException extends RuntimeException {
   private static final long serialVersionUID = 1L;
 
-  /** Creates an exception with the new leader's term. */
   public WriteFencedException(long openTerm) {
     super("write refused: term " + openTerm + " has been opened by another leader");
   }

@@ -7,12 +7,10 @@ import java.io.Serial;
 public final class WriteTooLargeException extends RuntimeException implements Rejection {
   @Serial private static final long serialVersionUID = 1;
 
-  /** Creates the exception for a write above the journal's own limit. */
   public WriteTooLargeException(long bytes, long most) {
     this(bytes, "at most " + most + ", the most that the journal stores at once");
   }
 
-  /** Creates the exception with the expectation in words. */
   public WriteTooLargeException(long bytes, String expected) {
     super("bytes of the change: " + bytes + " (expected: " + expected + ")", null, false, false);
   }

@@ -35,7 +35,6 @@ final class Batch {
         event.payload());
   }
 
-  /** The rows of all events, in order. */
   List<LogRow> rows() {
     return rows;
   }

@@ -54,7 +54,6 @@ public record CassandraConfig(
   private static final int PATIENCE = 15;
   private static final Pattern KEYSPACE = Pattern.compile("[a-z][a-z0-9_]{0,47}");
 
-  /** Checks the bounds and copies the list. */
   public CassandraConfig {
     contactPoints = List.copyOf(contactPoints);
     if (contactPoints.isEmpty()) {
@@ -113,8 +112,7 @@ public record CassandraConfig(
       settings.put(PLUGIN + '.' + store + ".keyspace", keyspace);
       settings.put(PLUGIN + '.' + store + ".keyspace-autocreate", false);
       settings.put(PLUGIN + '.' + store + ".tables-autocreate", false);
-      // This journal retries by itself and reports when it gives up, so the circuit breaker must
-      // not open.
+      // The journal retries and reports failures itself, so the circuit breaker must not open.
       settings.put(PLUGIN + '.' + store + ".circuit-breaker.max-failures", 1_000_000);
       settings.put(PLUGIN + '.' + store + ".circuit-breaker.call-timeout", "1 h");
       settings.put(PLUGIN + '.' + store + ".circuit-breaker.reset-timeout", "100 ms");
@@ -124,16 +122,12 @@ public record CassandraConfig(
         .withFallback(all);
   }
 
-  /** Returns the same settings for work that nobody waits for: requests may take much longer. */
+  /** Returns a copy with a much longer request timeout, for work that no client is waiting for. */
   public CassandraConfig patient() {
     return with(keyspace, requestTimeout.multipliedBy(PATIENCE));
   }
 
-  /**
-   * Returns the same settings for another keyspace.
-   *
-   * @throws IllegalArgumentException if it is no valid name
-   */
+  /** Throws {@link IllegalArgumentException} if the keyspace name is invalid. */
   public CassandraConfig in(String other) {
     return with(other, requestTimeout);
   }

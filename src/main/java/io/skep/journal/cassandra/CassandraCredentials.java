@@ -23,7 +23,7 @@ final class CassandraCredentials extends PlainTextAuthProviderBase {
   static final String USERNAME = "SKEP_CASSANDRA_USERNAME";
   static final String PASSWORD = "SKEP_CASSANDRA_PASSWORD";
 
-  /** Nobody sees them in an editor, so they are no part of a name. A password may end in them. */
+  /** Stripped from user names, since editors hide them; not from passwords, which may have them. */
   private static final String BLANKS_AT_END = "(?m)(?<!\\\\)[ \\t]+$";
 
   private final Optional<Path> file;
@@ -35,7 +35,6 @@ final class CassandraCredentials extends PlainTextAuthProviderBase {
     this.environment = Map.copyOf(environment);
   }
 
-  /** Whether credentials are configured. */
   static boolean isGiven(Optional<Path> file, Map<String, String> environment) {
     return file.isPresent() || environment.containsKey(USERNAME);
   }

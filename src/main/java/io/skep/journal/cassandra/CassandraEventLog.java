@@ -25,8 +25,8 @@ import java.util.stream.Stream;
 /**
  * The event log in Cassandra, with a cache of the latest events.
  *
- * <p>Older events are read from Cassandra. These calls fail with {@link
- * JournalUnavailableException} if it does not respond.
+ * <p>Older events are read from Cassandra; those calls throw {@link JournalUnavailableException} if
+ * it does not respond. An "emptied" event is one whose payload was replaced by its SHA-256.
  */
 final class CassandraEventLog implements EventLog {
   /** Cassandra limits the size of a batch, by default to 50 KiB. */
@@ -42,7 +42,7 @@ final class CassandraEventLog implements EventLog {
 
   /**
    * @param tables returns the tables; empty until Cassandra has been reached once
-   * @param guard is told of rows that a read misses
+   * @param guard is notified when a read finds rows missing
    * @param place Cassandra's addresses, for messages
    */
   CassandraEventLog(
@@ -200,9 +200,8 @@ final class CassandraEventLog implements EventLog {
   }
 
   /**
-   * Removes the payloads of an entity's events up to an index. Those of the newest go first: a
-   * reader that finds one of them with its payload has found the earlier ones with theirs. Can be
-   * repeated after any failure.
+   * Removes the payloads of an entity's events up to an index. Works from newest to oldest, so that
+   * a reader that finds a payload has also found all earlier ones. Safe to retry after a failure.
    */
   void empty(String persistenceId, long toIndex) {
     ask(
@@ -222,8 +221,8 @@ final class CassandraEventLog implements EventLog {
   }
 
   /**
-   * Removes the payloads of single events. Their rows stay in the entities' table, where a reader
-   * expects every number. The log is written last, as it shows what is left to do after a failure.
+   * Removes the payloads of individual events. Their rows stay in the entity table, where readers
+   * expect every sequence number. The log is written last, because it shows what a retry must do.
    */
   void emptyEach(List<Long> indexes) {
     var events = indexes.stream().flatMap(index -> get(index).stream()).toList();

@@ -4,16 +4,13 @@ import io.skep.journal.copy.CopiedEvent;
 import io.skep.journal.copy.EventSource;
 import java.util.List;
 
-/** Reads the events of a swarm from its keyspace. No manager may write to it meanwhile. */
+/** Reads a swarm's events from its keyspace, for a copy. No manager may write at the same time. */
 final class CassandraEventSource implements EventSource {
   private final LogTable log;
   private final TermHistory terms;
   private final long last;
   private final Runnable end;
 
-  /**
-   * @param end runs when the source is closed
-   */
   CassandraEventSource(Tables tables, Runnable end) {
     this.end = end;
     this.log = tables.log();
@@ -35,10 +32,7 @@ final class CassandraEventSource implements EventSource {
     return terms.run(log.page(after, LogTable.PAGE), after + 1);
   }
 
-  /**
-   * The last event up to an index. Rows at the end may be of a deposed leader or of an incomplete
-   * write.
-   */
+  /** Finds the last valid index. Trailing rows may be from a deposed leader or a partial write. */
   private long lastValid(long highest) {
     long from = highest;
     while (from > 0 && rows(from).isEmpty()) {

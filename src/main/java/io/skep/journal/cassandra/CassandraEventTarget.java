@@ -13,14 +13,14 @@ import java.util.UUID;
 /**
  * Fills an empty keyspace with the events of another journal.
  *
- * <p>Until all are there, term 0 is open, and managers refuse the keyspace as empty. The copy can
- * be interrupted at any time and continues where it was.
+ * <p>Until the copy is complete, the keyspace's current leader term stays 0, so managers reject it
+ * as empty. The copy can be interrupted at any time and resumed.
  */
 final class CassandraEventTarget implements EventTarget {
-  /** Stands for the Raft group of a keyspace that no manager has taken over yet. */
+  /** A placeholder election for a keyspace that no manager has taken over yet. */
   private static final Election COPY = new Election("copy", 0);
 
-  /** The last events before an interruption may have gaps, since they are written concurrently. */
+  /** How many events a resumed copy repeats, because concurrent writes may have left gaps. */
   private static final int UNCERTAIN = 1_000;
 
   private final Tables tables;
@@ -35,12 +35,7 @@ final class CassandraEventTarget implements EventTarget {
     this.end = end;
   }
 
-  /**
-   * Reserves the keyspace for this swarm.
-   *
-   * @param end runs when the target is closed
-   * @throws CopyFailedException if it has the events of a swarm
-   */
+  /** Reserves the keyspace; throws {@link CopyFailedException} if a swarm already uses it. */
   static EventTarget reserve(Tables tables, String keyspace, KeyCheck key, Runnable end) {
     var before = tables.terms().agreed();
     requireFree(before, keyspace, key);

@@ -40,7 +40,7 @@ import org.jspecify.annotations.Nullable;
  * events except the opened terms. Thread-safe.
  */
 public final class CassandraJournal implements SwarmJournal {
-  /** Longer than the driver waits between two attempts to connect. */
+  /** Longer than the driver's reconnect delay, so other managers can connect and report losses. */
   private static final Duration HEARING = Duration.ofSeconds(5);
 
   private final ExtendedActorSystem system;
@@ -106,7 +106,7 @@ public final class CassandraJournal implements SwarmJournal {
     }
   }
 
-  /** How long a new leader waits after an outage for reports of the other managers. */
+  /** How long a new leader waits after an outage for other managers to report lost events. */
   private Duration hearing() {
     return elections.managers().members().size() > 1 ? HEARING : Duration.ZERO;
   }
@@ -141,10 +141,7 @@ public final class CassandraJournal implements SwarmJournal {
     return Optional.ofNullable(loop.unavailable());
   }
 
-  /**
-   * Besides Raft leadership, this manager must have taken over the log in Cassandra in the same
-   * term.
-   */
+  /** Requires both Raft leadership and a takeover of the log in Cassandra for the same election. */
   @Override
   public CompletionStage<OptionalLong> lengthIfLeading() {
     return managers()
@@ -198,7 +195,7 @@ public final class CassandraJournal implements SwarmJournal {
     taken = listener;
   }
 
-  /** What is known about the risks of the cluster that holds the events. */
+  /** Returns the monitor for risky settings and failed nodes of the Cassandra cluster. */
   public ClusterWatch cluster() {
     return ClusterWatch.get(system);
   }
@@ -211,7 +208,7 @@ public final class CassandraJournal implements SwarmJournal {
     return tail;
   }
 
-  /** Queries the entities' tables and translates errors to those of a journal. */
+  /** Queries the per-entity tables, and translates Cassandra's errors to those of a journal. */
   <T> T entities(Function<EntityTable, T> question) {
     return log.ask(open -> question.apply(open.entities()));
   }
@@ -224,7 +221,7 @@ public final class CassandraJournal implements SwarmJournal {
     loop.close();
   }
 
-  /** Waits for the session, which is shared with the plugin, and prepares the statements. */
+  /** Waits for the session, which is shared with Pekko's plugin, and prepares the statements. */
   private JournalLoop.Connection connect() {
     var shared = CassandraSessionRegistry.get(system).sessionFor(CassandraConfig.PLUGIN);
     var session = await(shared.underlying().toCompletableFuture());
@@ -258,10 +255,7 @@ public final class CassandraJournal implements SwarmJournal {
     }
   }
 
-  /**
-   * Passes the results of elections on to the loop. The Raft group is identified by the first entry
-   * of its log.
-   */
+  /** Passes election results to the loop. The first entry of the Raft log identifies the group. */
   private final class Candidate implements LeadershipListener {
     @Override
     public void ready(long term) {

@@ -27,7 +27,6 @@ public final class CassandraJournalExtension implements Extension {
     this.system = system;
   }
 
-  /** The extension of an actor system. */
   public static CassandraJournalExtension get(ClassicActorSystemProvider system) {
     return ID.get(system);
   }
@@ -45,12 +44,10 @@ public final class CassandraJournalExtension implements Extension {
     return open;
   }
 
-  /** Records why the connection to Cassandra has failed. */
   void notConnected(String why) {
     notConnected = why;
   }
 
-  /** Why the last connection attempt has failed. */
   String notConnected() {
     return notConnected;
   }

@@ -34,35 +34,32 @@ public final class CassandraKeyspace {
   }
 
   /**
-   * The events in the keyspace.
+   * Opens the keyspace for reading its events.
    *
    * @param all the complete configuration
-   * @throws CopyFailedException if there are none or they are of another swarm, and if Cassandra
-   *     does not respond or refuses the connection
+   * @throws CopyFailedException if it is empty or another swarm's, or Cassandra cannot be reached
    */
   public static EventSource source(Config all, PayloadCipher cipher) {
     return open(all, cipher, false, CassandraKeyspace::source);
   }
 
   /**
-   * The keyspace as the target of a copy, which may have been interrupted before. Missing tables
-   * are created if the configuration permits it.
+   * Opens the keyspace as the target of a new or resumed copy. Creates missing tables if the
+   * configuration permits.
    *
    * @param all the complete configuration
-   * @throws CopyFailedException if it has the events of a swarm, and if Cassandra does not respond
-   *     or refuses the connection
+   * @throws CopyFailedException if it has a swarm's events, or Cassandra cannot be reached
    */
   public static EventTarget target(Config all, PayloadCipher cipher) {
     return open(all, cipher, true, CassandraKeyspace::target);
   }
 
   /**
-   * The keyspace for a check or a repair.
+   * Opens the keyspace for a check or a repair.
    *
    * @param all the complete configuration
    * @param journal the directory of this manager's journal
-   * @throws CopyFailedException if it belongs to another swarm, and if Cassandra does not respond
-   *     or refuses the connection
+   * @throws CopyFailedException if it belongs to another swarm, or Cassandra cannot be reached
    */
   public static JournalRepair repair(Config all, PayloadCipher cipher, Path journal) {
     return open(all, cipher, false, keyspace -> keyspace.repair(cipher, TailFiles.in(journal)));

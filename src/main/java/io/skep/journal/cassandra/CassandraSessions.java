@@ -19,8 +19,8 @@ import scala.concurrent.Future;
 import scala.jdk.javaapi.FutureConverters;
 
 /**
- * Creates Cassandra sessions with the settings of {@code skep.cassandra}. The plugin's settings
- * refer to this class, so the plugin and the journal share a session.
+ * Creates Cassandra sessions with the settings of {@code skep.cassandra}. It is the session
+ * provider of pekko-persistence-cassandra, so that plugin and the journal share a session.
  */
 public final class CassandraSessions implements CqlSessionProvider {
   private static final long RETRY_MILLIS = 1_000;
@@ -31,7 +31,7 @@ public final class CassandraSessions implements CqlSessionProvider {
   private final Consumer<String> failed;
   private final ClusterWatch watch;
 
-  /** Called by the plugin for each session. */
+  /** Called by Pekko's plugin for each session. */
   public CassandraSessions(ActorSystem system, Config plugin) {
     this.system = system;
     this.watch = ClusterWatch.get(system);
@@ -47,10 +47,7 @@ public final class CassandraSessions implements CqlSessionProvider {
     return FutureConverters.asScala(connected);
   }
 
-  /**
-   * Connects, and retries until it works. The driver could also retry, but does not report the
-   * errors.
-   */
+  /** Connects, retrying until it succeeds. The driver's own retries would not report the errors. */
   private void attempt(CompletableFuture<CqlSession> connected) {
     CompletionStage<CqlSession> tried;
     try {
@@ -69,7 +66,7 @@ public final class CassandraSessions implements CqlSessionProvider {
             });
   }
 
-  /** The risks of a new swarm are known when {@code docker swarm init} returns. */
+  /** For a new swarm, also checks now, so that risks are known when {@code swarm init} returns. */
   private void examine(ClusterSurvey survey) {
     watch.begin(survey);
     if (mayFound) {
@@ -97,19 +94,19 @@ public final class CassandraSessions implements CqlSessionProvider {
       }
     }
     return root instanceof ClosedChannelException
-        ? "no connection" // refused: the driver has no message for this
+        ? "no connection" // the connection was refused; the driver has no message
         : Objects.requireNonNullElse(root.getMessage(), root.toString());
   }
 
   /**
    * Opens a session for the journal's tables.
    *
-   * @param mayFound whether the keyspace is for a new swarm. Only then may tables be created: those
-   *     of an existing swarm must already be there
+   * @param mayFound whether the keyspace is for a new swarm. Only then may tables be created,
+   *     because those of an existing swarm must already be there
    */
   static CompletionStage<CqlSession> connect(CassandraConfig config, boolean mayFound)
       throws IOException {
-    // Events may be copied out of a cluster that does not sync.
+    // Events may be copied out of a cluster that acknowledges writes before syncing to disk.
     return connect(config, mayFound, mayFound && config.requireSync(), survey -> {});
   }
 
@@ -153,7 +150,7 @@ public final class CassandraSessions implements CqlSessionProvider {
     return open(config, tls, new NodeOutages(tls));
   }
 
-  /** The statements of a script among the resources, for the configured keyspace and replicas. */
+  /** The statements of a CQL script resource, with the configured keyspace and replication. */
   public static List<String> statements(CassandraConfig config, String script) {
     return Schema.statements(config, script);
   }

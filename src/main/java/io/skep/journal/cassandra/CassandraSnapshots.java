@@ -23,7 +23,7 @@ public final class CassandraSnapshots extends CassandraSnapshotStore {
   private final CassandraJournal journal =
       CassandraJournalExtension.get(context().system()).journal();
 
-  /** Pekko's contract allows snapshots without events. Skep's entities never save any. */
+  /** Entities that saved a snapshot but have no events. Pekko allows that; Skep's never do it. */
   private final Set<String> withoutEvents = ConcurrentHashMap.newKeySet();
 
   /** Called by Pekko for each configured snapshot store. */
@@ -47,7 +47,7 @@ public final class CassandraSnapshots extends CassandraSnapshotStore {
         : super.loadAsync(persistenceId, upTo(last, criteria)).map(this::opened, ec());
   }
 
-  /** A snapshot beyond the log can only be one of events that were lost. */
+  /** Limits the criteria to the entity's last event, because a later snapshot is of lost events. */
   private static SnapshotSelectionCriteria upTo(long last, SnapshotSelectionCriteria criteria) {
     return new SnapshotSelectionCriteria(
         Math.min(last, criteria.maxSequenceNr()),

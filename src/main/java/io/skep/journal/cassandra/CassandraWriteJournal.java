@@ -15,8 +15,8 @@ import scala.jdk.javaapi.CollectionConverters;
 import scala.jdk.javaapi.FutureConverters;
 
 /**
- * The journal plugin {@code skep.cassandra-journal}. Assigns events their place in the swarm's log
- * and stores them in the tables of pekko-persistence-cassandra.
+ * The Pekko journal plugin {@code skep.cassandra-journal}. Assigns events their index in the
+ * swarm's log and stores them in the tables of pekko-persistence-cassandra.
  *
  * <p>Tags are not stored. To follow events, subscribe to the log, which contains all of them.
  */

@@ -5,16 +5,15 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * What a Cassandra cluster says about itself.
+ * The nodes and keyspace settings that a Cassandra cluster reports.
  *
  * @param journal the keyspace of the journal; empty if it does not exist yet
  * @param logins the keyspace {@code system_auth}; empty if this manager uses no password
  */
 record ClusterFacts(List<Member> nodes, Optional<Keyspace> journal, Optional<Keyspace> logins) {
-  /** A node of the cluster. */
   record Member(String address, String datacenter, Sync sync) {}
 
-  /** How a node syncs its commit log. */
+  /** When a node syncs its commit log to disk. */
   sealed interface Sync {
     /** Before it acknowledges a write: the modes batch and group. */
     record First() implements Sync {}
@@ -22,17 +21,13 @@ record ClusterFacts(List<Member> nodes, Optional<Keyspace> journal, Optional<Key
     /** After it has acknowledged a write, at this period. */
     record Periodic(String period) implements Sync {}
 
-    /** The node has refused to say it. */
+    /** The node denied access to the setting, or reported an unknown mode. */
     record Withheld(String reason) implements Sync {}
 
-    /** The node has not answered. */
+    /** The node did not respond. */
     record Unreachable(String reason) implements Sync {}
   }
 
-  /**
-   * A row of {@code system_schema.keyspaces}.
-   *
-   * @param replication the class of the strategy, and its numbers of replicas
-   */
+  /** A row of {@code system_schema.keyspaces}; the map has the strategy and replication factors. */
   record Keyspace(String name, boolean durableWrites, Map<String, String> replication) {}
 }

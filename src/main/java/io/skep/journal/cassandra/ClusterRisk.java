@@ -1,18 +1,17 @@
 package io.skep.journal.cassandra;
 
 /**
- * Something about a Cassandra cluster that can cost events or stop writes.
+ * A setting or state of a Cassandra cluster that can lose events or stop writes.
  *
- * @param words what was found, what it risks and what to do
+ * @param words what was found, what it risks and how to fix it
  */
 public record ClusterRisk(Kind kind, String words) {
-  /** What is at stake. */
   public enum Kind {
-    /** A power cut can lose acknowledged events, or it cannot be ruled out. */
+    /** A power cut can lose acknowledged events, or the sync mode is unknown. */
     SYNC,
     /** The failure of a node or a datacenter stops writes. */
     REPLICAS,
-    /** A node has failed already. */
+    /** A node is unreachable, or the configured datacenter has no nodes. */
     NODES
   }
 }

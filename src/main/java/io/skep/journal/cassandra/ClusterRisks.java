@@ -11,9 +11,9 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 
-/** The rules that find the risks of a cluster. Pure. */
+/** Derives the risks of a Cassandra cluster (lost events, stopped writes) from its settings. */
 final class ClusterRisks {
-  /** The key of a strategy that knows no datacenters. */
+  /** The replication key of {@code SimpleStrategy}, which ignores datacenters. */
   private static final String ANYWHERE = "replication_factor";
 
   private final ClusterFacts facts;
@@ -28,11 +28,7 @@ final class ClusterRisks {
                 Collectors.groupingBy(Member::datacenter, TreeMap::new, Collectors.counting()));
   }
 
-  /**
-   * The risks, of which the loss of events comes first.
-   *
-   * @param datacenter the one that the settings call local
-   */
+  /** Returns the risks, those of losing events first, given the configured local datacenter. */
   static List<ClusterRisk> of(ClusterFacts facts, String datacenter) {
     var risks = new ClusterRisks(facts);
     risks.sync();
@@ -146,7 +142,7 @@ final class ClusterRisks {
     }
   }
 
-  /** The replication factors by datacenter. Of a factor such as 3/1, all replicas vote. */
+  /** The replication factors by datacenter. In a transient factor such as 3/1, all 3 count. */
   private static SortedMap<String, Long> wanted(Keyspace keyspace) {
     var factors = new TreeMap<String, Long>();
     keyspace
@@ -160,7 +156,7 @@ final class ClusterRisks {
     return factors;
   }
 
-  /** A node holds at most one replica. */
+  /** The actual replicas by datacenter: the factor, capped at the number of nodes. */
   private SortedMap<String, Long> placed(Map<String, Long> wanted) {
     var placed = new TreeMap<String, Long>();
     wanted.forEach(

@@ -18,7 +18,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.Gatherers;
 
-/** Asks a cluster how it is set up. Calls block, and fail with the driver's exceptions. */
+/** Queries a Cassandra cluster's settings. Calls block and throw the driver's exceptions. */
 record ClusterSurvey(CqlSession session, CassandraConfig config, NodeOutages outages) {
   private static final int AT_ONCE = 32;
   private static final String SETTINGS =
@@ -31,7 +31,7 @@ record ClusterSurvey(CqlSession session, CassandraConfig config, NodeOutages out
     return ClusterRisks.of(facts(), config.datacenter());
   }
 
-  /** Why {@code require-sync} refuses this cluster. A node that is down is no reason. */
+  /** Why {@code require-sync} rejects this cluster, if it does. Some nodes may be down. */
   Optional<String> refusal() {
     var facts = facts();
     if (facts.nodes().stream().allMatch(node -> node.sync() instanceof Sync.Unreachable)) {
@@ -62,7 +62,7 @@ record ClusterSurvey(CqlSession session, CassandraConfig config, NodeOutages out
     return new Member(NodeOutages.address(node), datacenter, sync(node));
   }
 
-  /** Each node has its own settings, and shows only these. */
+  /** Queries the node itself, because each node has its own settings and shows only those. */
   private Sync sync(Node node) {
     if (node.getOpenConnections() == 0) {
       return new Sync.Unreachable(outages.reason(node));

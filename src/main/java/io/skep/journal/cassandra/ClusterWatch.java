@@ -13,9 +13,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Knows the risks of the cluster that holds the journal of an actor system. It looks when the
- * journal connects and then once a minute, since nodes restart with other settings, and logs each
- * new risk. Thread-safe.
+ * Monitors the journal's Cassandra cluster for risks, and logs each new one. Checks when the
+ * journal connects and then once a minute, because nodes may restart with other settings.
+ * Thread-safe.
  */
 public final class ClusterWatch implements Extension {
   private static final Logger LOG = LoggerFactory.getLogger(ClusterWatch.class);
@@ -33,21 +33,17 @@ public final class ClusterWatch implements Extension {
 
   private ClusterWatch() {}
 
-  /** The watch of an actor system. Without a journal in Cassandra, it knows of no risks. */
+  /** Returns the actor system's monitor, which reports no risks unless Cassandra is in use. */
   public static ClusterWatch get(ClassicActorSystemProvider system) {
     return ID.get(system);
   }
 
-  /** The risks that were last seen; does not block. */
+  /** The risks that the last check found; does not block. */
   public List<ClusterRisk> known() {
     return known;
   }
 
-  /**
-   * Asks the cluster, which takes seconds if nodes are silent.
-   *
-   * @return empty if there is no connection or no answer
-   */
+  /** Checks now, which takes seconds if nodes are down; empty if Cassandra does not respond. */
   public Optional<List<ClusterRisk>> look() {
     var open = survey;
     if (open == null) {
@@ -58,13 +54,13 @@ public final class ClusterWatch implements Extension {
       remember(risks);
       return Optional.of(risks);
     } catch (DriverException | IllegalStateException e) {
-      // The journal reports an outage. The second exception comes from a closed session.
+      // The journal itself reports outages. A closed session throws IllegalStateException.
       LOG.debug("Cassandra does not describe itself", e);
       return Optional.empty();
     }
   }
 
-  /** Looks in the background, from now on until the session is closed. */
+  /** Starts checking in the background, until the session is closed. */
   void begin(ClusterSurvey connected) {
     survey = connected;
     var thread = Thread.ofVirtual().name("cassandra-watch").start(this::repeat);

@@ -5,9 +5,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 
 /**
- * Commits batches on the leader, in this order: write to the entities' table, so that every event
- * in the log can be recovered, and check meanwhile that the log still has its last event; write to
- * the log; check that this manager is still the leader. Only then is the batch acknowledged.
+ * Commits batches of events on the leader. First writes to the per-entity table, so that every
+ * event in the log can be recovered, while checking that the log still has its last event. Then
+ * writes to the log, checks that this manager is still the leader, and acknowledges the batch.
  */
 final class Committer {
   private final Tables tables;
@@ -23,11 +23,11 @@ final class Committer {
   }
 
   /**
-   * Commits the batch. Can be called again with the same batch after any failure. All steps are
-   * then repeated, since a Cassandra that has restarted may have lost what it had acknowledged.
+   * Commits the batch. Can be retried with the same batch after any failure. All steps are then
+   * repeated, because a restarted Cassandra may have lost what it had acknowledged.
    *
-   * @param backToBack whether the previous commit has just ended. Cassandra cannot have restarted
-   *     since, so its event is not looked for
+   * @param backToBack whether the previous commit has just finished. Cassandra cannot have
+   *     restarted since, so the check for the last event is skipped
    * @throws WriteFencedException if another manager has taken over; that manager decides whether
    *     the batch is part of the log
    * @throws io.skep.journal.WriteTooLargeException if the batch, which is then a single write,

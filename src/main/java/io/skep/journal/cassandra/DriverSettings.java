@@ -8,7 +8,7 @@ import java.time.Duration;
 import java.util.List;
 
 /**
- * The settings of Cassandra's driver. The plugin's profiles inherit them.
+ * The settings of the Cassandra driver, which the profiles of Pekko's plugin inherit.
  *
  * <p>All reads and writes use consistency level QUORUM over all datacenters. This cannot be
  * configured, since the correctness of the journal depends on it.
@@ -33,27 +33,27 @@ final class DriverSettings {
             // changes.
             .withBoolean(DefaultDriverOption.RESOLVE_CONTACT_POINTS, false)
             .withString(DefaultDriverOption.LOAD_BALANCING_LOCAL_DATACENTER, config.datacenter())
-            // They are asked only after the local ones.
+            // Nodes of other datacenters are tried only after the local ones.
             .withInt(
                 DefaultDriverOption.LOAD_BALANCING_DC_FAILOVER_MAX_NODES_PER_REMOTE_DC,
                 NODES_OF_ANOTHER_DATACENTER)
             .withString(DefaultDriverOption.SESSION_NAME, "skep")
-            // NodeOutages logs these errors, and only once.
+            // NodeOutages logs connection errors instead, once per outage.
             .withBoolean(DefaultDriverOption.CONNECTION_WARN_INIT_ERROR, false)
             .withClass(
                 DefaultDriverOption.RECONNECTION_POLICY_CLASS, ExponentialReconnectionPolicy.class)
             .withDuration(DefaultDriverOption.RECONNECTION_BASE_DELAY, Duration.ofMillis(250))
             .withDuration(DefaultDriverOption.RECONNECTION_MAX_DELAY, Duration.ofSeconds(4))
-            // A silent node gets no more requests after this time and the driver's 5 s.
+            // A silent node gets no more requests after this plus the driver's 5 s timeout.
             .withDuration(DefaultDriverOption.HEARTBEAT_INTERVAL, Duration.ofSeconds(5))
             .withClass(DefaultDriverOption.SPECULATIVE_EXECUTION_POLICY_CLASS, SpareRequests.class)
             .withClass(DefaultDriverOption.RETRY_POLICY_CLASS, ReadsElsewhere.class)
             // By default, closing a session takes two seconds, in which its threads do nothing.
             .withInt(DefaultDriverOption.NETTY_IO_SHUTDOWN_QUIET_PERIOD, 0)
             .withInt(DefaultDriverOption.NETTY_ADMIN_SHUTDOWN_QUIET_PERIOD, 0)
-            // The driver rounds the delay of a spare request up to this.
+            // The driver rounds the delay of a speculative request up to this tick.
             .withDuration(DefaultDriverOption.NETTY_TIMER_TICK_DURATION, Duration.ofMillis(25))
-            // Preparing would wait for a frozen node. A node asks for a statement that it lacks.
+            // Preparing on all nodes would wait for a hung one; they prepare on demand instead.
             .withBoolean(DefaultDriverOption.PREPARE_ON_ALL_NODES, false)
             .withDuration(DefaultDriverOption.REQUEST_TIMEOUT, config.requestTimeout())
             .withString(DefaultDriverOption.REQUEST_CONSISTENCY, QUORUM)

@@ -9,10 +9,7 @@ package io.skep.journal.cassandra;
 record Election(String group, long term) {
   static final Election NONE = new Election("", 0);
 
-  /**
-   * Whether the other election was held later. False if they are from different groups and cannot
-   * be compared.
-   */
+  /** Whether the other election was held later; false if it is from a different Raft group. */
   boolean isBefore(Election other) {
     return group.equals(other.group) && term < other.term;
   }

@@ -33,7 +33,7 @@ record EncryptedBlob(int serializerId, String manifest, byte[] bytes) {
     return new EncryptedBlob(serializerId, manifest, bytes);
   }
 
-  /** Creates an output that starts with the format's version. */
+  /** Returns a stream to which the format version has already been written. */
   static DataOutputStream form(ByteArrayOutputStream to, int form) throws IOException {
     var out = new DataOutputStream(to);
     out.writeByte(form);

@@ -6,11 +6,11 @@ import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 
 /**
- * Knows from the log which events each entity has. A new entity then starts without a request, and
- * a recovery notices if rows are missing.
+ * Tracks each entity's range of sequence numbers, as read from the event log. A new entity can then
+ * start without a query, and a recovery notices if rows are missing.
  *
- * <p>The log keeps its entities for good, so this is a hash table of numbers: 24 bytes for each
- * slot, with 64 bits of a SHA-256 as the key. Not thread-safe.
+ * <p>The log never forgets an entity, so this is a compact open-addressing hash table. A slot is
+ * three longs: the key (64 bits of a SHA-256 of the ID), first and last. Not thread-safe.
  */
 final class EntityHeads {
   private static final int SLOT = 3;
@@ -20,9 +20,9 @@ final class EntityHeads {
   private int size;
 
   /**
-   * The events that a recovery must find.
+   * The range of events that an entity's recovery must find.
    *
-   * @param first the sequence number from which on the retention has left all events whole
+   * @param first the sequence number from which all events still have their payloads
    * @param last the entity's highest sequence number, 0 if it has no events
    */
   record Head(long first, long last) {}
@@ -62,7 +62,7 @@ final class EntityHeads {
     slots = larger;
   }
 
-  /** The slot with this key, or the free one where it belongs. */
+  /** Returns the offset of the slot with this key, or of the free slot where it belongs. */
   private static int find(long[] slots, long key) {
     int at = Math.floorMod(key, slots.length / SLOT) * SLOT;
     while (slots[at] != 0 && slots[at] != key) {

@@ -32,7 +32,7 @@ final class EntityRows {
 
   private static final int BATCH_BYTES = 4_800;
 
-  /** An upper bound of what a row takes besides its texts and its payload, in bytes. */
+  /** An upper bound on the bytes of a row besides its strings and its payload. */
   private static final int OVERHEAD = 200;
 
   private final CqlSession session;
@@ -117,7 +117,7 @@ final class EntityRows {
         ByteBuffer.wrap(SERIALIZER.toBinary(sealed)));
   }
 
-  /** The time as a UUID that is always the same for an event. */
+  /** Returns the write time as a time-based UUID that is deterministic for the event. */
   private static UUID time(LogRow row) {
     return new UUID(Uuids.startOf(row.writtenAt()).getMostSignificantBits(), VARIANT | row.index());
   }

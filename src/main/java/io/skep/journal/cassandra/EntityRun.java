@@ -15,7 +15,7 @@ final class EntityRun {
     this.to = to;
   }
 
-  /** Returns false if a row before this one is missing. */
+  /** Records a row that was read; returns false if an earlier row is missing. */
   boolean accepts(long sequenceNr) {
     if (sequenceNr == next) {
       next++;
@@ -23,7 +23,7 @@ final class EntityRun {
     return sequenceNr < next || next > to;
   }
 
-  /** What the read has not returned, unless the retention has removed it meanwhile. */
+  /** Returns the range that was not read, unless those events were deleted in the meantime. */
   Optional<Loss> missing(EntityTable table) {
     return next > to || table.deletedTo(entity) >= next
         ? Optional.empty()

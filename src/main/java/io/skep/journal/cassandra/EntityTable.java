@@ -13,9 +13,9 @@ import java.util.function.Predicate;
 /**
  * Reads the events of an entity from the tables of pekko-persistence-cassandra.
  *
- * <p>The plugin itself cannot be used for this: if a sequence number has several rows, it takes the
- * first, and it stops at the first gap. Here the index in the log decides which row is valid. Calls
- * block until Cassandra responds and fail with the driver's exceptions.
+ * <p>The plugin's own reader cannot be used: it stops at the first gap, and takes the first row if
+ * a deposed leader left a second one for a sequence number. Here an event's term and log index
+ * decide which row is valid. Calls block and throw the driver's exceptions.
  */
 final class EntityTable {
   private final CqlSession session;
@@ -57,7 +57,6 @@ final class EntityTable {
   record Stored(
       long sequenceNr, long writtenAt, String writer, String adapterManifest, SealedEvent event) {
 
-    /** The same event as a row of the log. */
     LogRow inLog(String persistenceId) {
       return new LogRow(
           event.index(),
@@ -92,9 +91,9 @@ final class EntityTable {
   }
 
   /**
-   * Passes the events that are committed and not deleted to a consumer, like {@link #read}.
+   * Passes the committed, undeleted events to a consumer like {@link #read}, and checks for gaps.
    *
-   * @throws EventsLostException if the log has an event that this table lacks
+   * @throws EventsLostException if the log has an event that is missing from this table
    */
   void readWhole(String persistenceId, long from, long to, LogTail tail, Predicate<Stored> taken) {
     var head = tail.head(persistenceId);

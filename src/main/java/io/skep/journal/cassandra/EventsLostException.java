@@ -1,13 +1,13 @@
 package io.skep.journal.cassandra;
 
-/** Thrown when Cassandra lacks rows that it has acknowledged. Nothing may be written then. */
+/** Thrown when Cassandra is missing rows that it acknowledged. The journal must then not write. */
 final class EventsLostException extends RuntimeException {
   private static final long serialVersionUID = 1L;
 
   private final transient Loss loss;
   private final boolean confirmed;
 
-  /** Creates the exception for a loss that a read or write has run into. */
+  /** For a loss that a read or write has encountered and that is not yet confirmed. */
   EventsLostException(Loss loss) {
     this(loss, "", false);
   }
@@ -24,11 +24,7 @@ final class EventsLostException extends RuntimeException {
     this.confirmed = confirmed;
   }
 
-  /**
-   * Creates the exception for a loss that was checked and reported.
-   *
-   * @param witness the manager that has noticed it; empty for this one
-   */
+  /** For a loss that was verified and reported, by the named manager or (if empty) by this one. */
   static EventsLostException confirmed(Loss loss, String witness) {
     return new EventsLostException(loss, witness, true);
   }

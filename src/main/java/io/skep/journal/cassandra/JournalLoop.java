@@ -18,8 +18,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The journal's thread. It reads the log while another manager is the leader, and writes it while
- * this one is.
+ * The Cassandra journal's thread. It reads the log while another manager is the leader, and writes
+ * it while this one is.
  *
  * <p>Steps run one after the other. A step that fails because Cassandra does not respond is
  * repeated until it succeeds or this manager is no longer the leader. So the result of each step is
@@ -76,11 +76,11 @@ final class JournalLoop implements Runnable {
     this.thread = Thread.ofPlatform().daemon().name("skep-cassandra").unstarted(this);
   }
 
-  /** What is available after the first connection to Cassandra. */
+  /** The collaborators that exist only after the first connection to Cassandra. */
   record Connection(Tables tables, LogTakeover takeOver, Committer committer) {}
 
   /**
-   * What this manager knows of the log apart from Cassandra.
+   * The means to detect that Cassandra has lost events.
    *
    * @param hearing how long the other managers need after an outage to report a loss
    */
@@ -153,8 +153,7 @@ final class JournalLoop implements Runnable {
       } catch (DriverException | AnotherSwarmException e) {
         failed(e);
       } catch (IllegalStateException e) {
-        // The driver throws this if its session is closed during a request, when the system
-        // terminates.
+        // The driver throws this if the session is closed during a request, at shutdown.
         failed(e);
       }
     }
@@ -200,7 +199,7 @@ final class JournalLoop implements Runnable {
     }
   }
 
-  /** A manager that has seen more of the log than this one must have time to say so. */
+  /** Whether to delay a takeover, so that a manager that has seen more events can report a loss. */
   private boolean othersMayReport() {
     return outage.sinceSilence().compareTo(witness.hearing().get()) < 0;
   }
@@ -263,11 +262,11 @@ final class JournalLoop implements Runnable {
   private void publish(List<LogRow> rows) {
     witness.local().add(rows);
     log.committed(rows);
-    // Agents believe the manager that names the highest term.
+    // Track the newest term, because agents trust the manager that names the highest.
     rows.forEach(row -> leadership.seen(row.term()));
   }
 
-  /** A loss that a step has run into is checked before it is announced, to learn its extent. */
+  /** An unconfirmed loss is verified before it is announced, to learn its extent. */
   private void lost(EventsLostException why) {
     if (why.isConfirmed()) {
       failed(why);
@@ -294,7 +293,7 @@ final class JournalLoop implements Runnable {
     if (refusal != null) {
       queue.refuse(refusal);
       if (batch != null) {
-        // The batch is still retried, but its writers need not wait for that.
+        // The batch is still retried, but its writers need not wait for the result.
         batch.fail(refusal);
       }
     }
@@ -312,10 +311,7 @@ final class JournalLoop implements Runnable {
     LockSupport.parkNanos(this, RETRY_NANOS);
   }
 
-  /**
-   * Gives up leadership. This is needed even if Raft has already reported the loss, since that may
-   * have happened between two steps.
-   */
+  /** Gives up leadership. Needed even if Raft has already reported losing it between two steps. */
   private void stepDown(WriteFencedException why) {
     if (led.isDone()) {
       led = new CompletableFuture<>();

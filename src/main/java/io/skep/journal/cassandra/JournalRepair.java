@@ -21,8 +21,8 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Checks and repairs the keyspace of a swarm, with what one manager has on its disk. All methods
- * throw {@link CopyFailedException} if Cassandra does not respond.
+ * Checks a swarm's Cassandra keyspace for lost events and repairs it, using one manager's local
+ * copy of the newest events. Methods throw {@link CopyFailedException} if Cassandra is down.
  */
 public final class JournalRepair implements AutoCloseable {
   private final Tables tables;
@@ -33,20 +33,19 @@ public final class JournalRepair implements AutoCloseable {
   /**
    * The result of a check.
    *
-   * @param events how long the log must be
-   * @param whole the last event before the first hole
-   * @param missing what the keyspace lacks, in words; empty if it is whole
-   * @param replaced whether a later leader has used indexes of lost events, which cannot return
-   *     then
+   * @param events how many events the log should have
+   * @param whole the index of the last event before the first gap
+   * @param missing descriptions of what is missing; empty if the keyspace is complete
+   * @param replaced whether a later leader reused indexes of lost events, making them unrestorable
    */
   public record Findings(long events, long whole, List<String> missing, boolean replaced) {}
 
   /** Creates the events that record an accepted loss in the log. */
   public interface Notice {
     /**
-     * Returns the events that follow the last one of the log, in its term.
+     * Returns the events to append to the log, in the term of its last event.
      *
-     * @param lost what is given up, in words
+     * @param lost descriptions of the lost events
      * @param shared the index of the last event before the lost ones
      */
     List<CopiedEvent> of(EventSource log, List<String> lost, long shared);
@@ -59,7 +58,7 @@ public final class JournalRepair implements AutoCloseable {
     this.files = files;
   }
 
-  /** Reads the whole keyspace and changes nothing. Managers may run meanwhile. */
+  /** Reads the whole keyspace and changes nothing. Safe while managers are running. */
   public Findings check() throws IOException {
     var seen = files.seen();
     var survey = asking(() -> LogSurvey.of(tables, scans, seen));
@@ -71,10 +70,8 @@ public final class JournalRepair implements AutoCloseable {
   }
 
   /**
-   * Puts back what is missing, from this manager's copy, a backup and the keyspace's other tables.
-   * Managers may run meanwhile.
-   *
-   * @return how many events were put back
+   * Restores missing events from this manager's copy, a backup and the keyspace's other tables, and
+   * returns how many were restored. Safe while managers are running.
    */
   public long refill(@Nullable EventSource backup) throws IOException {
     var seen = files.seen();
@@ -105,13 +102,12 @@ public final class JournalRepair implements AutoCloseable {
   }
 
   /**
-   * Gives up the events that are missing at the end of the log, or that were replaced. This manager
-   * must not run, since it knows them.
+   * Accepts as lost the events that are missing at the end of the log, or whose indexes were
+   * reused. This manager must be stopped, because it has seen those events.
    *
    * @param node this manager's name
-   * @return where this manager's copy of the newest events was moved; empty if it has none, or
-   *     nothing was given up
-   * @throws CopyFailedException if valid events follow a hole
+   * @return where the local copy of events was moved; empty if there is none or nothing was lost
+   * @throws CopyFailedException if valid events follow a gap
    */
   public Optional<Path> acceptLoss(String node, Instant now, Notice notice) throws IOException {
     var seen = files.seen();
@@ -145,7 +141,7 @@ public final class JournalRepair implements AutoCloseable {
               + (holes.getFirst().from() - 1)
               + " --to NEW-DIRECTORY --advertise-addr ADDRESS --take-over')");
     }
-    // They may contain the lost events.
+    // Snapshots may include the effects of the lost events.
     scans.deleteSnapshots();
     long last = closeLog(survey, node, now);
     long shared =
@@ -160,8 +156,8 @@ public final class JournalRepair implements AutoCloseable {
   }
 
   /**
-   * Opens a term after the last whole write, so that no row of the lost ones counts again. Returns
-   * the index of that write.
+   * Opens a new term after the last complete write, so that rows of the lost events can never
+   * become valid again. Returns the index of that write's last event.
    */
   private long closeLog(LogSurvey survey, String node, Instant now) {
     long last;

@@ -5,10 +5,7 @@ import io.skep.journal.PayloadCipher;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 
-/**
- * A constant text encrypted with the swarm's key, by which managers recognize the keyspace of their
- * swarm.
- */
+/** Encrypts a known text with the swarm's key, so that managers can recognize their keyspace. */
 record KeyCheck(PayloadCipher cipher) {
   private static final String PLACE = "skep#key-check";
   private static final byte[] TEXT = "skep".getBytes(StandardCharsets.US_ASCII);
@@ -17,7 +14,7 @@ record KeyCheck(PayloadCipher cipher) {
     return cipher.seal(TEXT, PLACE);
   }
 
-  /** Whether a text was encrypted with the same key. */
+  /** Whether the bytes were produced by {@link #create} with the same key. */
   boolean isOfThisKey(byte[] check) {
     try {
       return Arrays.equals(cipher.open(check, PLACE), TEXT);

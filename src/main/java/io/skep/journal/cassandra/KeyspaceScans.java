@@ -8,14 +8,14 @@ import java.util.Objects;
 import java.util.UUID;
 import java.util.function.Consumer;
 
-/** Queries that read whole tables, for a check or a repair. Managers never run them. */
+/** Full table scans for checking or repairing the journal. A running manager never uses them. */
 record KeyspaceScans(CqlSession session, String keyspace) {
   private static final int PAGE = 200;
 
-  /** For the events of a keyspace that has {@link LargeRows}. */
+  /** The page size for events if the keyspace has any {@link LargeRows}. */
   private static final int SHORT_PAGE = 16;
 
-  /** The first index of the last partition of the log, however many before it are missing. */
+  /** The first index of the log's last partition, even if partitions before it are missing. */
   long lastBucket() {
     long last = 0;
     for (var row : all("SELECT DISTINCT bucket FROM %s.skep_log")) {
@@ -24,7 +24,7 @@ record KeyspaceScans(CqlSession session, String keyspace) {
     return last * LogTable.BUCKET;
   }
 
-  /** Passes on the rows of the entities' table as rows of the log, valid or not, in any order. */
+  /** Passes every row of the per-entity table, valid or not, to the consumer, in any order. */
   void entityRows(Consumer<LogRow> taken) {
     boolean large = false;
     for (var row : all("SELECT DISTINCT bucket FROM %s.skep_log")) {
@@ -39,7 +39,7 @@ record KeyspaceScans(CqlSession session, String keyspace) {
     }
   }
 
-  /** Passes on the first event of each recorded term, as the table of terms describes it. */
+  /** Passes the consumer each recorded term's first event, rebuilt from the table of terms. */
   void termRows(Consumer<LogRow> taken) {
     for (var row : all("SELECT term, first_index, node, opened_at FROM %s.skep_terms")) {
       var node = row.getString("node");

@@ -21,34 +21,34 @@ import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Notes where the large rows are, and reads rows in answers of a few MiB with the help of that.
+ * Records size hints for large rows, and uses them to read rows in pages of a few MiB.
  *
- * <p>The notes are rows of {@code skep_log} in partitions below -2, as a keyspace cannot be assumed
- * to get new tables or columns. A note has the position in {@code log_index} and the bytes in
- * {@code atomic_left}. One that is wrong or missing only changes the size of an answer.
+ * <p>The hints are rows of {@code skep_log} in partitions below -2, because an existing keyspace
+ * cannot be assumed to get new tables or columns. A hint has the row's position in {@code
+ * log_index} and its size in {@code atomic_left}. A wrong or missing hint only affects page size.
  */
 final class LargeRows {
-  /** The highest partition with notes. */
+  /** The highest partition number that holds hints. */
   static final long NOTES = -3;
 
-  /** The rows of the first answer. Most reads end with it, and so need no notes. */
+  /** Most reads fit in a first page of this many rows, and so need no hints. */
   private static final int FIRST = 16;
 
-  /** For how many positions the notes are read at once. */
+  /** The number of positions whose hints are fetched in one query. */
   private static final int AHEAD = 1_024;
 
   private final CqlSession session;
   private final PreparedStatement insert;
   private final PreparedStatement select;
 
-  /** The series whose notes are read before the first answer, as they have had a large answer. */
+  /** The series that have returned a large page, so their hints are read before the first page. */
   private final Set<Series> known = ConcurrentHashMap.newKeySet();
 
   /**
-   * Rows that are read in order.
+   * A sequence of rows that is read in order.
    *
-   * @param partition where their notes are
-   * @param position the column by which they are ordered
+   * @param partition the partition that holds the hints for these rows
+   * @param position the column by which the rows are ordered
    * @param content the column that may be large
    */
   record Series(long partition, String position, String content) {
@@ -78,7 +78,7 @@ final class LargeRows {
                 + " WHERE bucket = ? AND log_index >= ? AND log_index < ?");
   }
 
-  /** Notes the large ones of these rows; must precede their write to the log. */
+  /** Writes hints for the large rows among these; must be called before they go to the log. */
   void note(List<LogRow> rows) {
     var sent = new ArrayList<CompletionStage<?>>();
     for (var row : rows) {
@@ -94,7 +94,7 @@ final class LargeRows {
     return session.executeAsync(insert.bind(series.partition(), position, row.size()));
   }
 
-  /** Reads the rows of a query that starts at a position, only as far as they are asked for. */
+  /** Lazily reads the rows of a query that starts at the given position. */
   Iterator<Row> read(BoundStatement query, Series series, long from) {
     var reading = new Reading(query, series);
     return Pages.stream(() -> reading.first(from), reading::after).iterator();
@@ -135,7 +135,7 @@ final class LargeRows {
       return PageSizes.next(from, noted, largest);
     }
 
-    /** An answer may be empty although more follow. */
+    /** Fetches the next non-empty page; Cassandra may return an empty page although more follow. */
     private List<Row> answer(int size) {
       var rows = new ArrayList<Row>();
       do {

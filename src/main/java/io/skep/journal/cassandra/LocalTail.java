@@ -21,16 +21,16 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A copy of the newest committed rows on this manager's disk. After a restart it tells how long the
- * log must be, and a repair takes lost rows from it.
+ * A copy, on this manager's disk, of the newest rows committed to Cassandra. After a restart it
+ * shows how long the log must be, and a repair restores lost rows from it.
  *
  * <p>A write never waits for the disk: rows are synced in the background, about once a second. If
- * the disk fails, the journal goes on without the copy. Used by the journal's thread.
+ * the disk fails, the journal continues without the copy. Used by the journal's thread.
  */
 final class LocalTail implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(LocalTail.class);
 
-  /** A file takes this part of the size and of the age, so that little more than both is kept. */
+  /** Each file covers 1/FILES of the size and age limits, so they are exceeded only slightly. */
   private static final int FILES = 8;
 
   private final TailFiles files;
@@ -46,7 +46,7 @@ final class LocalTail implements AutoCloseable {
   private boolean unsynced;
   private boolean failing;
 
-  /** How much is kept; see {@code skep.cassandra.tail}. */
+  /** How much is retained; see {@code skep.cassandra.tail}. */
   record Limits(long bytes, Duration age) {
     static Limits of(Config all) {
       return new Limits(
@@ -66,7 +66,7 @@ final class LocalTail implements AutoCloseable {
     return seen;
   }
 
-  /** Adds the committed rows that it does not have yet; must be called in order. */
+  /** Appends the committed rows that the copy does not have yet; must be called in order. */
   void add(List<LogRow> committed) {
     var rows = committed.stream().filter(row -> row.index() > seen.index()).toList();
     if (rows.isEmpty()) {
@@ -109,7 +109,7 @@ final class LocalTail implements AutoCloseable {
     return file;
   }
 
-  /** Syncs new rows and deletes old ones. Only called while Cassandra is known to have them. */
+  /** Syncs new rows and deletes old ones. Call only while Cassandra is known to have all rows. */
   void tidy() {
     var file = current;
     var now = clock.instant();

@@ -3,8 +3,8 @@ package io.skep.journal.cassandra;
 import java.util.Optional;
 
 /**
- * Finds out whether Cassandra has all that it should have. Each answer is read anew and is also
- * right while a leader writes. Calls block and fail with the driver's exceptions.
+ * Checks whether Cassandra still has all events that it acknowledged. Nothing is cached, and the
+ * results are correct even while a leader writes. Calls block and throw the driver's exceptions.
  */
 final class LogCheck {
   private final Tables tables;
@@ -13,7 +13,7 @@ final class LogCheck {
     this.tables = tables;
   }
 
-  /** What is missing up to an event that a manager has seen; empty if that event is there. */
+  /** Returns the missing events up to one that a manager has seen; empty if that event is there. */
   Optional<Loss> before(LogPlace seen) {
     if (seen.index() == 0) {
       return Optional.empty();
@@ -40,7 +40,7 @@ final class LogCheck {
     return found;
   }
 
-  /** The first hole after an index: events are missing although later ones were written. */
+  /** Returns the first gap after an index: missing events that are followed by later ones. */
   Optional<Loss> holeAfter(long index) {
     long highest = tables.log().highest(index);
     // A term is recorded before its rows are written, so these terms explain all rows seen so far.
@@ -53,7 +53,7 @@ final class LogCheck {
       }
       if (terms.counts(place.term(), place.index())) {
         if (place.index() > next) {
-          // The rows before this one may have been written while the read was under way.
+          // Read the gap again: its rows may have been written while this read was running.
           return holeIn(next, place.index() - 1);
         }
         next++;
@@ -62,14 +62,14 @@ final class LogCheck {
     return holeIn(next, terms.newestBeginning() - 1);
   }
 
-  /** The first hole in a range of committed events. Both bounds are inclusive. */
+  /** Returns the first gap in a range of committed events. Both bounds are inclusive. */
   Optional<Loss> holeIn(long from, long to) {
     return from > to
         ? Optional.empty()
         : tables.terms().since(TermHistory.NONE).firstHole(tables.log().places(from, to), from, to);
   }
 
-  /** What is still missing of a loss. */
+  /** Returns the part of a loss that is still missing; empty if the rows are back. */
   Optional<Loss> left(Loss loss) {
     if (loss.isOfLog()) {
       var seen = loss.term() == 0 ? LogPlace.START : new LogPlace(loss.to(), loss.term());

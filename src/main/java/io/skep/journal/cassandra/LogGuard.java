@@ -6,11 +6,11 @@ import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keeps a manager from continuing a log that has lost events.
+ * Prevents a manager from continuing a log from which Cassandra has lost events.
  *
- * <p>It compares Cassandra with the newest event that this manager has seen, with the reports of
- * the other managers, and bit by bit with the whole log. A loss stands until the rows are back.
- * Used by the journal's thread.
+ * <p>It compares Cassandra with the newest event that this manager has seen and with the loss
+ * reports of other managers, and incrementally scans (scrubs) the whole log for gaps. A loss stays
+ * in effect until the rows are restored. Used by the journal's thread.
  */
 final class LogGuard {
   private static final long CHECK_NANOS = TimeUnit.SECONDS.toNanos(1);
@@ -47,23 +47,19 @@ final class LogGuard {
     return local.seen().index();
   }
 
-  /** Demands a full check before the next step, as Cassandra may have restarted. */
+  /** Forces a full check before the journal's next step, because Cassandra may have restarted. */
   void doubt() {
     inDoubt = true;
   }
 
-  /**
-   * Checks the log if it is time.
-   *
-   * @throws EventsLostException if Cassandra lacks acknowledged rows
-   */
+  /** Checks the log if a check is due; throws {@link EventsLostException} if rows are missing. */
   void check(Tables tables) {
     if (!inDoubt && known.get() == null && System.nanoTime() - lastCheck < CHECK_NANOS) {
       return;
     }
     var check = new LogCheck(tables);
     var before = known.get();
-    // If the end is missing, that says more than the part of it that a read has run into.
+    // Prefer to report a missing end of the log over the part of it that a read encountered.
     var loss =
         Optional.ofNullable(before)
             .flatMap(part -> check.before(local.seen()).or(() -> check.left(part)))
@@ -81,7 +77,7 @@ final class LogGuard {
   /**
    * Checks that the log really ends where this manager is about to begin its term.
    *
-   * @throws EventsLostException if there are later events, or a manager has seen some
+   * @throws EventsLostException if there are later events, or a manager has seen later ones
    */
   void requireEnd(Tables tables) {
     var check = new LogCheck(tables);
@@ -108,11 +104,11 @@ final class LogGuard {
       return loss;
     }
     lastScrub = System.nanoTime();
-    // A manager that does not get on with reading may stand before a hole.
+    // If reading has made no progress since the last check, it may be stuck at a gap.
     return stands ? scrub(check).or(() -> check.holeAfter(tail.last())) : scrub(check);
   }
 
-  /** Checks the next part of the log that this manager has read. */
+  /** Checks the next range of already read events for gaps, wrapping around at the end. */
   private Optional<Loss> scrub(LogCheck check) {
     long to = Math.min(tail.last(), scrubbed + SCRUB_EVENTS);
     var hole = check.holeIn(scrubbed + 1, to);

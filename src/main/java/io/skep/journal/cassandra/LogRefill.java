@@ -14,8 +14,8 @@ import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 /**
- * Writes lost rows again, from wherever a copy is left. It only adds rows, as they were or as the
- * retention has left them, so it may run beside managers and can be repeated.
+ * Restores rows that Cassandra has lost, from any remaining copy. It only adds rows, so it can run
+ * alongside managers and be repeated. Payloads that retention has removed ("emptied") stay removed.
  */
 final class LogRefill {
   private static final int BATCH_ROWS = 256;
@@ -25,7 +25,7 @@ final class LogRefill {
   private final KeyspaceScans scans;
   private final PayloadCipher cipher;
 
-  /** Copies of committed rows, in any order. Can be read several times. */
+  /** A source of copies of committed rows, in any order. Can be read several times. */
   interface Copies {
     void each(Consumer<LogRow> taken);
   }
@@ -37,11 +37,10 @@ final class LogRefill {
   }
 
   /**
-   * Refills the keyspace.
+   * Restores the missing events and returns their number.
    *
    * @param seen the newest event that this manager has seen
-   * @param copies the best one first
-   * @return how many events were put back
+   * @param copies the sources, in order of preference
    */
   long run(LogPlace seen, List<Copies> copies) {
     Copies log =
@@ -65,7 +64,7 @@ final class LogRefill {
         + refillEntities(survey);
   }
 
-  /** Records the terms whose first events are known, unless a later term has replaced them. */
+  /** Restores missing terms from their first events, unless a later term has replaced them. */
   private void recordTerms(List<Copies> copies) {
     var known = tables.terms().since(TermHistory.NONE);
     var lost = new TreeMap<Long, LogRow>();
@@ -103,7 +102,7 @@ final class LogRefill {
     }
   }
 
-  /** Stops before a hole that cannot be filled: rows after it would not continue the log. */
+  /** Restores log rows up to a gap that cannot be filled, as later rows would not be contiguous. */
   private long refillLog(LogSurvey survey, List<Copies> copies) {
     var available = (BitSet) survey.present().clone();
     var emptied = new BitSet();
@@ -135,7 +134,7 @@ final class LogRefill {
     return done.cardinality() - (long) survey.present().cardinality();
   }
 
-  /** Whether the retention has removed the event's content after the copy was made. */
+  /** Whether history retention has deleted the event since the copy was made. */
   private boolean isDeleted(LogRow row) {
     return !row.isOwn() && tables.entities().deletedTo(row.persistenceId()) >= row.sequenceNr();
   }
@@ -159,7 +158,7 @@ final class LogRefill {
     return lacking.cardinality();
   }
 
-  /** Rows that are written together: first to the entities' table, as in a commit. */
+  /** Buffers rows and writes them in batches: first to the per-entity table, as a commit does. */
   private final class Waiting {
     private final List<LogRow> rows = new ArrayList<>();
     private final boolean toLog;

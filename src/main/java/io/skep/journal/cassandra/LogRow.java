@@ -6,7 +6,7 @@ import io.skep.journal.copy.CopiedEvent;
 import java.util.UUID;
 
 /**
- * A row of {@code skep_log}.
+ * A row of {@code skep_log}, the Cassandra table that holds all events in order.
  *
  * @param atomicLeft how many more events of the same atomic write follow
  * @param writtenAt milliseconds since 1970 by the writer's clock
@@ -38,7 +38,6 @@ record LogRow(
         new EncryptedBlob(TermOpened.SERIALIZER_ID, TERM_OPENED, opened.toBytes()));
   }
 
-  /** The row of a copied event. */
   static LogRow of(CopiedEvent event) {
     return new LogRow(
         event.index(),
@@ -72,11 +71,12 @@ record LogRow(
     return new LogPlace(index, term);
   }
 
-  /** Whether the retention has removed the payload. */
+  /** Whether history retention has replaced the payload with its digest. */
   boolean isEmptied() {
     return !isOwn() && EmptiedPayload.digestIn(payload.bytes()).isPresent();
   }
 
+  /** Whether this is a leader's first event, which the journal writes itself, unencrypted. */
   boolean isOwn() {
     return payload.serializerId() == TermOpened.SERIALIZER_ID;
   }

@@ -7,14 +7,13 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * What a keyspace has of the log, from a read of all its rows. It may be taken while a leader
- * writes.
+ * Which events a Cassandra keyspace has, from a scan of all rows. Safe while a leader writes.
  *
  * @param end the highest index that is known to have been written
  * @param present the indexes that have a valid row in the log
- * @param notInEntities the indexes of events that the entities' table lacks
- * @param replaced what managers have seen where a later leader has written other events
- * @param highestTerm the highest term that a row, a report or this manager names
+ * @param notInEntities the indexes of events that are missing from the per-entity table
+ * @param replaced events that managers have seen, but whose indexes a later leader has reused
+ * @param highestTerm the highest term known from a row, a loss report or this manager
  */
 record LogSurvey(
     TermHistory terms,
@@ -24,13 +23,9 @@ record LogSurvey(
     List<Loss> replaced,
     long highestTerm) {
 
-  /**
-   * Reads the keyspace.
-   *
-   * @param seen the newest event that this manager has seen
-   */
+  /** Scans the keyspace, given the newest event that this manager has seen. */
   static LogSurvey of(Tables tables, KeyspaceScans scans, LogPlace seen) {
-    // In this order: terms and the entities' rows are written before the rows of the log.
+    // Read the log's end first, because terms and per-entity rows are written before log rows.
     long highest = tables.log().highest(scans.lastBucket());
     var terms = tables.terms().since(TermHistory.NONE);
     var inEntities = new BitSet();
@@ -67,7 +62,7 @@ record LogSurvey(
         terms, Math.max(0, end), present, notInEntities, List.copyOf(replaced), highestTerm);
   }
 
-  /** Sets the bit of a valid row; returns whether it is valid. */
+  /** Sets the row's bit and returns true if the row is valid, that is, not a deposed leader's. */
   static boolean mark(BitSet indexes, LogRow row, TermHistory terms) {
     boolean valid = terms.counts(row.term(), row.index());
     if (valid) {
@@ -77,8 +72,8 @@ record LogSurvey(
   }
 
   /**
-   * Whether the entities' table must have this event. An emptied one is needed only by a manager
-   * that saw it whole, and that has reported its loss.
+   * Whether the per-entity table must have this event. An event whose payload was removed is only
+   * needed if a manager that saw it with its payload has reported it lost.
    */
   private static boolean belongsToEntity(LogRow row, Tables tables, List<Loss> reported) {
     return !row.isOwn()
@@ -101,7 +96,7 @@ record LogSurvey(
     return holes;
   }
 
-  /** Names all that is missing, for people. */
+  /** Describes everything that is missing, for the operator. */
   List<String> words() {
     var words = new ArrayList<String>();
     holes().forEach(hole -> words.add(hole.words()));

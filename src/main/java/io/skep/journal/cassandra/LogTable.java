@@ -21,8 +21,8 @@ import java.util.function.Function;
 import java.util.function.LongFunction;
 
 /**
- * The log's table, {@code skep_log}. Calls block until Cassandra responds and fail with the
- * driver's exceptions.
+ * The table {@code skep_log}, which holds all events by index and term, partitioned into buckets of
+ * consecutive indexes. Calls block and throw the driver's exceptions.
  */
 final class LogTable {
   static final long BUCKET = 10_000;
@@ -33,7 +33,7 @@ final class LogTable {
   /** A page ends after this many bytes, so that large events do not fill the heap. */
   static final long PAGE_BYTES = 4 << 20;
 
-  /** How many empty partitions in a row mean that the log has ended. */
+  /** The log is taken to have ended after this many consecutive empty partitions. */
   private static final int EMPTY_BUCKETS = 3;
 
   private final CqlSession session;
@@ -55,7 +55,7 @@ final class LogTable {
                 + ".skep_log (bucket, log_index, term, atomic_left, written_at, persistence_id,"
                 + " sequence_nr, writer, adapter_manifest, ser_id, ser_manifest, payload)"
                 + " VALUES (?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?)");
-    // An index may have several rows, so reads are bounded by the index and never by LIMIT.
+    // An index may have rows of several terms, so reads are bounded by index, never by LIMIT.
     var range =
         " FROM " + keyspace + ".skep_log WHERE bucket = ? AND log_index >= ? AND log_index <= ?";
     this.select = session.prepare("SELECT *" + range);
@@ -99,17 +99,14 @@ final class LogTable {
         rows.stream().map(row -> session.executeAsync((Statement<?>) statement(row))).toList());
   }
 
-  /**
-   * Reads the rows of a range of indexes, ordered by index and term. Includes invalid rows of
-   * deposed leaders. Both bounds are inclusive.
-   */
+  /** Reads an inclusive index range, by index and term, including deposed leaders' invalid rows. */
   List<LogRow> between(long from, long to) {
     var rows = new ArrayList<LogRow>();
     rows(from, to).forEachRemaining(rows::add);
     return rows;
   }
 
-  /** Like {@link #between}, but reads the rows only as far as they are asked for. */
+  /** Like {@link #between}, but lazy. */
   Iterator<LogRow> rows(long from, long to) {
     return range(
         from,
@@ -121,8 +118,8 @@ final class LogTable {
   }
 
   /**
-   * Reads the rows of the next indexes: of {@code count}, or of fewer if they are large. The last
-   * atomic write is read to its end, however long that is.
+   * Reads the rows of the next {@code count} indexes, or of fewer if the rows are large. The last
+   * atomic write is always read to its end.
    */
   List<LogRow> page(long after, int count) {
     var rows = new ArrayList<LogRow>();
@@ -144,7 +141,7 @@ final class LogTable {
     return rows;
   }
 
-  /** Like {@link #between}, but reads only the keys, and only as far as they are asked for. */
+  /** Like {@link #between}, but lazy, and reads only the keys. */
   Iterator<LogPlace> places(long from, long to) {
     return range(
         from,
@@ -156,19 +153,18 @@ final class LogTable {
         row -> new LogPlace(row.getLong(0), row.getLong(1)));
   }
 
-  /** Writes a row of this size outside the log. It expires after a second. */
+  /** Writes a dummy row outside the log, to test whether this size is accepted. Expires in 1 s. */
   void probe(int bytes) {
     session.execute(probe.bind(ByteBuffer.allocate(bytes)));
   }
 
-  /** Asks whether a row exists, without waiting for the answer. */
   CompletionStage<Boolean> has(LogPlace place) {
     return session
         .executeAsync(exists.bind(place.index() / BUCKET, place.index(), place.term()))
         .thenApply(rows -> rows.one() != null);
   }
 
-  /** The highest index of a row, valid or not; at least {@code from}. */
+  /** The highest index of any row, including deposed leaders' rows; at least {@code from}. */
   long highest(long from) {
     long found = from;
     for (long bucket = from / BUCKET; bucket <= found / BUCKET + EMPTY_BUCKETS; bucket++) {
@@ -180,9 +176,7 @@ final class LogTable {
     return found;
   }
 
-  /**
-   * @param partition returns the rows from an index to the end of its partition or of the range
-   */
+  /** Iterates across partitions; {@code partition} reads from an index to its partition's end. */
   private static <T> Iterator<T> range(
       long from, long to, LongFunction<Iterator<Row>> partition, Function<Row, T> read) {
     return new Iterator<>() {

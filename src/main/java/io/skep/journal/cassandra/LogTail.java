@@ -3,7 +3,7 @@ package io.skep.journal.cassandra;
 import java.util.List;
 
 /**
- * Knows up to which index the log is committed.
+ * Tracks up to which index the log in Cassandra is committed.
  *
  * <p>Written by one thread, read by any. A row is committed if no later leader can ignore it. This
  * is the case if a newer leader has already taken over the log including this row, or if the table
@@ -19,12 +19,11 @@ final class LogTail {
     return last.index();
   }
 
-  /** The last committed event. */
   LogPlace lastPlace() {
     return last;
   }
 
-  /** The committed events of an entity. */
+  /** The range of sequence numbers of an entity's committed events. */
   synchronized EntityHeads.Head head(String entity) {
     return heads.of(entity);
   }
@@ -33,7 +32,7 @@ final class LogTail {
     return termHistory;
   }
 
-  /** Whether a stored event is part of the log. */
+  /** Whether a stored event is committed, and not a leftover of a deposed leader. */
   boolean counts(long term, long index) {
     return index <= last() && termHistory.counts(term, index);
   }
@@ -53,6 +52,7 @@ final class LogTail {
     return advance(finalPart(termHistory.run(rows, last() + 1), open.term()));
   }
 
+  /** Drops the newest recorded term's rows while a takeover, which may void them, is running. */
   private List<LogRow> finalPart(List<LogRow> rows, long openTerm) {
     long newest = termHistory.newest();
     return openTerm == newest
@@ -61,9 +61,8 @@ final class LogTail {
   }
 
   /**
-   * Reads the remaining events after this manager has taken over, in portions; empty at the end.
-   * They are committed by this manager's own decision, as no other manager can add to the log any
-   * more.
+   * After this manager's takeover, reads the next page of remaining events; empty at the end. These
+   * all count as committed, because no other manager can add to the log any more.
    */
   List<LogRow> takeOver(Tables tables) {
     readTerms(tables);

@@ -11,11 +11,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Takes over the log after this manager has won an election: first prevents writes by other
- * managers, then reads all events that they may have acknowledged, then records where its own term
- * starts.
+ * Takes over the log in Cassandra after this manager has won an election: first fences off other
+ * managers by claiming a higher term, then reads all events that they may have acknowledged, then
+ * records where its own term starts.
  *
- * <p>Correctness depends on this order; see decision 0009. Can be repeated after any failure.
+ * <p>This order guarantees that no acknowledged event is lost. Can be retried after any failure.
  */
 final class LogTakeover {
   private static final Logger LOG = LoggerFactory.getLogger(LogTakeover.class);
@@ -33,7 +33,6 @@ final class LogTakeover {
   /**
    * @param process identifies this process, so that it recognizes its own terms
    * @param node this manager's name in {@link TermOpened}
-   * @param home the keyspace of this manager's swarm
    */
   LogTakeover(
       Tables tables,
@@ -52,11 +51,7 @@ final class LogTakeover {
     this.home = home;
   }
 
-  /**
-   * The keyspace of a swarm.
-   *
-   * @param mayBeEmpty whether the swarm is just being created
-   */
+  /** A swarm's keyspace, which may be empty only while the swarm is being created. */
   record Home(String keyspace, boolean mayBeEmpty) {}
 
   /**

@@ -1,20 +1,19 @@
 package io.skep.journal.cassandra;
 
 /**
- * Rows that were acknowledged and that Cassandra does not have. Any manager can check whether they
- * are back.
+ * A range of rows that Cassandra acknowledged but no longer has, in the log or for one entity.
  *
- * @param entity empty for events of the log; else the entity whose own rows are missing
- * @param from the first missing index, or sequence number of the entity
- * @param to the last one
- * @param term the term that event {@code to} of the log had, 0 if it is not known
+ * @param entity the entity whose rows are missing from the per-entity table; empty for the log
+ * @param from the first missing log index, or sequence number of the entity
+ * @param to the last missing index or sequence number
+ * @param term the term of the log's event at {@code to}; 0 if unknown
  */
 record Loss(String entity, long from, long to, long term) {
   static Loss ofLog(long from, long to) {
     return new Loss("", from, to, 0);
   }
 
-  /** The events up to one that a manager has seen. */
+  /** A loss in the log, from an index up to an event that a manager has seen. */
   static Loss upTo(long from, LogPlace seen) {
     return new Loss("", Math.min(from, seen.index()), seen.index(), seen.term());
   }
@@ -27,12 +26,11 @@ record Loss(String entity, long from, long to, long term) {
     return entity.isEmpty();
   }
 
-  /** Whether the entity's own row of this event is among the missing ones. */
+  /** Whether the event's row in the per-entity table is among the missing ones. */
   boolean includes(LogRow row) {
     return entity.equals(row.persistenceId()) && row.sequenceNr() >= from && row.sequenceNr() <= to;
   }
 
-  /** Names what is missing, for people. */
   String words() {
     var events = from == to ? "event " + from : "events " + from + " to " + to;
     if (!isOfLog()) {

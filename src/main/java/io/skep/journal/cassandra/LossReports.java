@@ -7,9 +7,9 @@ import java.util.List;
 import java.util.Objects;
 
 /**
- * The losses that managers have noticed, so that a leader which has seen less does not continue the
- * log. They are rows of {@code skep_log} in a partition of their own, since the tables of a
- * keyspace are not changed after its creation. Calls block and fail with the driver's exceptions.
+ * Managers' reports of events that Cassandra has lost, so that a leader that has seen fewer events
+ * does not continue the log. Stored in a separate partition of {@code skep_log}, because a
+ * keyspace's tables never change after its creation. Calls block and throw the driver's exceptions.
  */
 final class LossReports {
   private static final long BUCKET = -1;
@@ -19,7 +19,6 @@ final class LossReports {
   private final PreparedStatement select;
   private final PreparedStatement delete;
 
-  /** A loss and the manager that has noticed it. */
   record Report(Loss loss, String witness) {}
 
   LossReports(CqlSession session, String keyspace) {

@@ -14,10 +14,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/**
- * Logs once for each outage that a session has no connection to a node, and why. The driver logs
- * either each of its attempts or none.
- */
+/** Logs once per outage why a Cassandra node is down; the driver logs every attempt or none. */
 final class NodeOutages extends NodeStateListenerBase {
   private static final Logger LOG = LoggerFactory.getLogger(NodeOutages.class);
   private static final int LIMIT_MILLIS = 2_000;
@@ -30,7 +27,7 @@ final class NodeOutages extends NodeStateListenerBase {
     this.tls = tls;
   }
 
-  /** A session that does not open at all is reported by whoever has asked for it. */
+  /** Starts reporting. A session that fails to open is reported by its caller instead. */
   @Override
   public void onSessionReady(Session session) {
     ready = true;
@@ -64,7 +61,7 @@ final class NodeOutages extends NodeStateListenerBase {
     return (host.contains(":") ? "[" + host + "]" : host) + ":" + socket.getPort();
   }
 
-  /** Why the driver has no connection to a node, found by another attempt. Blocks for seconds. */
+  /** Finds out why a node is unreachable by connecting to it again. May block for seconds. */
   String reason(Node node) {
     var given = (InetSocketAddress) node.getEndPoint().resolve();
     var target =

@@ -19,9 +19,10 @@ import javax.net.ssl.SSLParameters;
 import javax.net.ssl.SSLSocket;
 
 /**
- * TLS to Cassandra's nodes. A node's certificate must contain the name by which a contact point
- * refers to it, or else its address. With a CA file, the name that reverse DNS gives may stand in
- * for the address, as in Skep 0.2.0. A public CA would certify the name of anybody who forges DNS.
+ * TLS for connections to Cassandra nodes. A node's certificate must contain the name by which a
+ * contact point refers to it, or else its address. With a configured CA file, the reverse DNS name
+ * is accepted instead of the address, as in Skep 0.2.0. That is unsafe with public CAs, because an
+ * attacker who forges DNS could point to a name for which they have a certificate.
  */
 final class NodeTls implements SslEngineFactory {
   private final SSLContext context;
@@ -29,9 +30,6 @@ final class NodeTls implements SslEngineFactory {
   private final boolean hasOwnCa;
   private final List<String> contactPoints;
 
-  /**
-   * @throws IOException if the files cannot be read
-   */
   NodeTls(TlsFiles files, List<String> contactPoints) throws IOException {
     this.context = files.context();
     this.checkHost = files.checkHost();
@@ -48,7 +46,7 @@ final class NodeTls implements SslEngineFactory {
     return engine;
   }
 
-  /** Makes a handshake over a connection to this node, as the driver would, and closes it. */
+  /** Performs a TLS handshake on a connected socket, as the driver would, and closes the socket. */
   void shakeHands(Socket connected, InetSocketAddress node) throws IOException {
     var factory = context.getSocketFactory();
     try (var tls = (SSLSocket) factory.createSocket(connected, host(node), node.getPort(), true)) {
@@ -84,14 +82,14 @@ final class NodeTls implements SslEngineFactory {
       parameters.setEndpointIdentificationAlgorithm("HTTPS");
       InetAddress address = node.getAddress();
       if (hasOwnCa && address != null && host(node).equals(address.getHostAddress())) {
-        // The JDK accepts a certificate for the server name or for the host.
+        // The JDK accepts a certificate that matches either the SNI name or the peer host.
         parameters.setServerNames(reverseName(address));
       }
     }
     return parameters;
   }
 
-  /** Returns the name that resolves to the address and back; none if DNS needs over a second. */
+  /** Returns the address's forward-confirmed reverse DNS name; none if DNS takes over a second. */
   private static List<SNIServerName> reverseName(InetAddress address) {
     return CompletableFuture.supplyAsync(address::getCanonicalHostName, Thread::startVirtualThread)
         .thenApply(
@@ -108,7 +106,7 @@ final class NodeTls implements SslEngineFactory {
     try {
       return List.of(InetAddress.getAllByName(host));
     } catch (UnknownHostException e) {
-      return List.of(); // it names no node then
+      return List.of(); // an unresolvable name matches no node
     }
   }
 }

@@ -8,14 +8,14 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Tracks how long Cassandra has not responded, and logs it. Updated by one thread, read by any. */
+/**
+ * Tracks and logs a Cassandra outage, and decides when writes are refused instead of held back.
+ * Updated by one thread, read by any.
+ */
 final class Outage {
   private static final Logger LOG = LoggerFactory.getLogger(Outage.class);
 
-  /**
-   * The minimum hold time before the first connection. Connecting and creating the tables takes
-   * longer than a request.
-   */
+  /** The minimum hold time before the first connection, because creating the tables is slow. */
   private static final long CONNECT_NANOS = TimeUnit.SECONDS.toNanos(20);
 
   private final long holdNanos;
@@ -25,9 +25,6 @@ final class Outage {
   private boolean failing;
   private volatile @Nullable JournalUnavailableException refusal;
 
-  /**
-   * @param hold how long writes are held before they are refused
-   */
   Outage(Duration hold) {
     this.holdNanos = hold.toNanos();
   }
@@ -38,14 +35,13 @@ final class Outage {
   }
 
   /**
-   * Records a failed step.
+   * Records a failed step of the journal's thread.
    *
-   * @return the reason, if writes must be refused from now on; null if they need not be or already
-   *     are
+   * @return the exception to refuse writes with from now on; null if nothing changes
    */
   @Nullable JournalUnavailableException failed(String place, RuntimeException why) {
     boolean foreign = why instanceof AnotherSwarmException;
-    // Waiting does not help in these cases.
+    // Waiting does not help with a wrong keyspace or lost events.
     boolean lasts = foreign || why instanceof EventsLostException;
     if (!failing) {
       failing = true;
@@ -79,7 +75,7 @@ final class Outage {
     }
   }
 
-  /** How long ago this manager has started, or has last found Cassandra silent. */
+  /** The time since Cassandra last failed to respond, or since this manager started. */
   Duration sinceSilence() {
     return Duration.ofNanos(System.nanoTime() - lastSilence);
   }
@@ -100,7 +96,7 @@ final class Outage {
     return true;
   }
 
-  /** Records that the journal is closed for good. */
+  /** Refuses all further writes, because the journal is closed. */
   void end(JournalUnavailableException why) {
     refusal = why;
   }

@@ -2,24 +2,22 @@ package io.skep.journal.cassandra;
 
 import java.util.NavigableMap;
 
-/** How many rows to ask Cassandra for. It can only limit their number, not their size. */
+/** Chooses the page size of a query. Cassandra can limit a page only by rows, not by bytes. */
 final class PageSizes {
-  /** The rows in one answer if they are small. */
   static final int MOST = 128;
 
-  /** Rows of more bytes are noted as {@link LargeRows}. */
+  /** Rows above this size get a size hint in {@link LargeRows}. */
   static final int LARGE = 64 << 10;
 
   private PageSizes() {}
 
   /**
-   * Returns the number of rows up to the first with which an answer exceeds {@link
-   * LogTable#PAGE_BYTES}.
+   * Returns the number of rows up to the first that takes a page over {@link LogTable#PAGE_BYTES}.
    *
    * @param from the position of the next row
-   * @param noted the bytes of large rows by their positions
-   * @param largest the bytes of the largest row in the last answer, since earlier releases noted
-   *     nothing; 0 if there was none
+   * @param noted the sizes of large rows in bytes, by position
+   * @param largest the size of the previous page's largest row, or 0; needed because earlier
+   *     releases wrote no hints
    */
   static int next(long from, NavigableMap<Long, Integer> noted, int largest) {
     int rows = (int) Math.min(MOST, LogTable.PAGE_BYTES / Math.max(1, largest) + 1);

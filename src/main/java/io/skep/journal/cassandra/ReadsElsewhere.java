@@ -9,8 +9,8 @@ import com.datastax.oss.driver.api.core.session.Request;
 import com.datastax.oss.driver.internal.core.retry.DefaultRetryPolicy;
 
 /**
- * Repeats a read on another node if the first has chosen a replica that failed. The driver's own
- * policy gives up then, although the other replicas are a quorum.
+ * Retries a read on another Cassandra node if the coordinator chose a replica that failed. The
+ * driver's default policy would fail the read, although the other replicas form a quorum.
  */
 public final class ReadsElsewhere extends DefaultRetryPolicy {
   private static final int RETRIES = 2;

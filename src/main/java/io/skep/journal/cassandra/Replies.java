@@ -6,7 +6,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
 
-/** Waits for statements that run concurrently. */
+/** Waits for the results of Cassandra statements that run asynchronously. */
 final class Replies {
   private Replies() {}
 
@@ -24,7 +24,7 @@ final class Replies {
     }
   }
 
-  /** Waits until all have ended, and throws if one has failed. */
+  /** Waits until all statements have finished, and throws if any has failed. */
   static void awaitAll(List<? extends CompletionStage<?>> replies) {
     await(
         CompletableFuture.allOf(

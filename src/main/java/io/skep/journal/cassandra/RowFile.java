@@ -16,8 +16,8 @@ import java.util.List;
 import java.util.zip.CRC32C;
 
 /**
- * The format of a file of {@link LocalTail}: for each row its length, its CRC-32C and its columns.
- * Payloads stay encrypted.
+ * The file format of {@link LocalTail}, the on-disk copy of the newest log rows: for each row its
+ * length, its CRC-32C and its columns. Payloads stay encrypted.
  */
 final class RowFile {
   private static final int FORM = 1;

@@ -8,7 +8,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import org.apache.pekko.serialization.SerializerWithStringManifest;
 
-/** Serializes encrypted events and snapshots for Cassandra's blobs. */
+/** Serializes encrypted ("sealed") events and snapshots for Cassandra's blob columns. */
 public final class SealedSerializer extends SerializerWithStringManifest {
   /** Stored with every event; must never change. */
   static final int ID = 0x534b4c;
@@ -63,7 +63,6 @@ public final class SealedSerializer extends SerializerWithStringManifest {
     };
   }
 
-  /** Reads the blob of an event. */
   static SealedEvent event(byte[] bytes) {
     return read(
         bytes, in -> new SealedEvent(in.readLong(), in.readLong(), EncryptedBlob.readFrom(in)));

@@ -1,4 +1,4 @@
 package io.skep.journal.cassandra;
 
-/** The object that pekko-persistence-cassandra stores for a snapshot. */
+/** An encrypted ("sealed") snapshot, as pekko-persistence-cassandra stores it. */
 record SealedSnapshot(EncryptedBlob payload) {}

@@ -5,7 +5,8 @@ import io.skep.journal.PayloadCodec;
 import io.skep.model.Sha256;
 
 /**
- * Serializes and encrypts payloads, and reads them again. Each is bound to its place by the cipher.
+ * Serializes and encrypts ("seals") payloads, and reverses that. The cipher binds each payload to
+ * its entity and sequence number, so that payloads cannot be swapped.
  */
 final class Sealing {
   private final PayloadCipher cipher;
@@ -24,7 +25,7 @@ final class Sealing {
     return cipher.open(encryptedBlob.bytes(), event(persistenceId, sequenceNr));
   }
 
-  /** Returns a row as the retention leaves it. */
+  /** Returns the row with its payload replaced by the SHA-256, as history retention leaves it. */
   static LogRow emptied(PayloadCipher cipher, LogRow row) {
     var clear = cipher.open(row.payload().bytes(), event(row.persistenceId(), row.sequenceNr()));
     return row.emptied(Sha256.of(clear));
@@ -48,7 +49,6 @@ final class Sealing {
         new PayloadCodec.Encoded(encryptedBlob.serializerId(), encryptedBlob.manifest(), clear));
   }
 
-  /** Recognizes the swarm's key. */
   KeyCheck keyCheck() {
     return new KeyCheck(cipher);
   }

@@ -7,22 +7,22 @@ import io.skep.raft.GroupConfig;
 import java.util.List;
 
 /**
- * Finds out whether Cassandra takes a large write, before any row of it is sent. A write that
- * failed halfway would leave rows whose indexes the next one uses again.
+ * Checks whether Cassandra accepts a large write, before any row of it is sent. A write that failed
+ * halfway would leave rows at indexes that the next write reuses.
  *
- * <p>Cassandra's limit is a setting of its servers that a role may not be allowed to read. So this
- * writes a row of the same size that expires at once. Used by the journal's thread.
+ * <p>Cassandra's limit is a server setting that the journal's role may not be allowed to read, so
+ * this class writes a short-lived dummy row of the same size. Used by the journal's thread.
  */
 final class SizeCheck {
-  /** The same as in the built-in journal, so that events can be copied there. */
+  /** The same limit as in the Raft journal, so that events can be copied there. */
   private static final long LARGEST = GroupConfig.LARGEST_ENTRY - 4_096;
 
-  /** An upper bound of what a row takes besides {@link LogRow#size}, in bytes. */
+  /** An upper bound on the bytes of a row besides {@link LogRow#size}. */
   private static final int OVERHEAD = 200;
 
   private final LogTable log;
 
-  /** Starts above the size of a batch of several writes, which thus never fails here. */
+  /** Starts above the maximum size of a multi-write batch, so that only single writes can fail. */
   private long accepted = 768 << 10;
 
   SizeCheck(LogTable log) {

@@ -12,15 +12,14 @@ import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sends a request to a further node if the first has not answered after a twentieth of the request
- * timeout, so that a node that is frozen or cut off delays nobody for long. The delay doubles each
- * time, which limits the extra load on a cluster that is merely slow. The driver asks only for
- * idempotent requests.
+ * Sends a request to another Cassandra node if the first has not responded after a twentieth of the
+ * request timeout, so that a hung or cut-off node causes little delay. The delay doubles each time,
+ * which limits the extra load on a slow cluster. Applies only to idempotent requests.
  */
 public final class SpareRequests implements SpeculativeExecutionPolicy {
   static final long NEVER = -1;
 
-  /** One more than a datacenter usually has replicas, so that the last goes to another one. */
+  /** One more than a datacenter's usual replicas, so the last try goes to another datacenter. */
   private static final int MOST_NODES = 4;
 
   private final Duration timeout;
@@ -37,7 +36,7 @@ public final class SpareRequests implements SpeculativeExecutionPolicy {
     return delayMillis(request, running, timeout);
   }
 
-  /** How long to wait before a further node is asked, while so many have the request. */
+  /** How long to wait before trying another node, while {@code running} nodes have the request. */
   static long delayMillis(Request request, int running, Duration timeout) {
     if (running >= MOST_NODES || mayChangeSchema(request)) {
       return NEVER;

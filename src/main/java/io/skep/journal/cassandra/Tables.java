@@ -2,7 +2,7 @@ package io.skep.journal.cassandra;
 
 import com.datastax.oss.driver.api.core.CqlSession;
 
-/** The tables with their prepared statements, for one session. */
+/** The journal's Cassandra tables with their prepared statements, for one session. */
 record Tables(
     LogTable log,
     TermTable terms,

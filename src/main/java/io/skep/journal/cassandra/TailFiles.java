@@ -10,8 +10,8 @@ import java.util.List;
 import java.util.Locale;
 
 /**
- * The directory of a {@link LocalTail}: files of rows, each named by its first index, and the file
- * {@code seen}, which names the last event when the rows are gone.
+ * The directory of a {@link LocalTail}, the on-disk copy of the newest log rows. Each file of rows
+ * is named by its first index; the file {@code seen} identifies the last event if all are deleted.
  */
 record TailFiles(Path folder) {
   private static final String ROWS = ".rows";

@@ -8,7 +8,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /**
- * Determines which term each part of the log belongs to, and so which rows are valid.
+ * Determines which leader term each part of the log belongs to, and so which rows are valid.
  *
  * <p>When a leader takes over, it reads everything that its predecessors may have acknowledged, and
  * then records the index at which its own term starts. A row is valid if its term is the newest of
@@ -66,9 +66,9 @@ final class TermHistory {
   }
 
   /**
-   * The first indexes of a range that have no valid row. Both bounds are inclusive.
+   * Returns the first run of indexes without a valid row, within inclusive bounds.
    *
-   * @param places the rows of the range, in order
+   * @param places the keys of the rows in that range, in order
    */
   Optional<Loss> firstHole(Iterator<LogPlace> places, long from, long to) {
     long next = from;
@@ -93,8 +93,7 @@ final class TermHistory {
   }
 
   /**
-   * The valid rows from an index on, up to the first gap. An atomic write at the end that is not
-   * complete is left out.
+   * Returns the valid rows from an index up to the first gap, without a trailing partial write.
    *
    * @param rows in order of index and term
    */

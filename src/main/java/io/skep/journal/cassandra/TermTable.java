@@ -14,9 +14,9 @@ import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The table of terms, {@code skep_terms}, which is only written with compare-and-set. Calls block
- * until Cassandra responds and fail with the driver's exceptions. After a failed compare-and-set,
- * the table must be read to find out whether it was executed.
+ * The table {@code skep_terms}, which records the current leader's ("open") term and the log index
+ * at which each term starts. It is only written with compare-and-set. Calls block and throw the
+ * driver's exceptions; after one, the table must be read to learn whether the write took effect.
  */
 final class TermTable {
   private static final String SWARM = "skep";
@@ -52,11 +52,11 @@ final class TermTable {
   }
 
   /**
-   * The manager that may currently write to the log.
+   * The current term, and the manager that may write to the log in it.
    *
    * @param term the newest term, 0 before the first
-   * @param opener the process that has taken over
-   * @param election the election that it had won
+   * @param opener the process that claimed the term
+   * @param election the election that this process won
    * @param keyCheck a constant text encrypted with the swarm's key
    * @param recorded the newest term with a recorded start, 0 for none
    */
@@ -78,10 +78,7 @@ final class TermTable {
     return open(DefaultConsistencyLevel.QUORUM);
   }
 
-  /**
-   * Reads the current state with serial consistency, which also completes an unfinished
-   * compare-and-set.
-   */
+  /** Reads the current state with serial consistency, which completes a pending compare-and-set. */
   Open agreed() {
     return open(DefaultConsistencyLevel.SERIAL);
   }
@@ -100,7 +97,7 @@ final class TermTable {
             row.getLong("term"));
   }
 
-  /** Adds the terms recorded since to the known ones. */
+  /** Returns the given history plus all newer terms that have a recorded start. */
   TermHistory since(TermHistory known) {
     var more = known;
     for (var row : session.execute(since.bind(SWARM, known.newest()))) {
@@ -111,11 +108,7 @@ final class TermTable {
     return more;
   }
 
-  /**
-   * Tries to take over the log.
-   *
-   * @return whether this call has done so
-   */
+  /** Tries to claim a new term with compare-and-set; returns whether this call succeeded. */
   boolean take(Open before, long term, UUID opener, Election election, byte[] keyCheck) {
     var bound =
         take.bind(term, opener, election.group(), election.term(), ByteBuffer.wrap(keyCheck), SWARM)
@@ -138,12 +131,7 @@ final class TermTable {
     return record(term, firstIndex, node, now, term);
   }
 
-  /**
-   * Records the index at which an earlier term has started.
-   *
-   * @param openTerm the term that is open now
-   * @return false if another one is open
-   */
+  /** Records the start of an earlier term; returns false if {@code openTerm} is no longer open. */
   boolean record(long term, long firstIndex, String node, Instant openedAt, long openTerm) {
     var bound = record.bind(firstIndex, node, openedAt, SWARM, term, openTerm);
     var row = session.execute(bound.setIdempotent(false)).one();
@@ -151,7 +139,7 @@ final class TermTable {
         || (row != null && has(row, "open_term", openTerm) && has(row, "first_index", firstIndex));
   }
 
-  /** Whether the answer to a refused compare-and-set shows this value. */
+  /** Whether the response to a rejected compare-and-set has this value in the column. */
   private static boolean has(Row answer, String column, long value) {
     return answer.getColumnDefinitions().contains(column)
         && !answer.isNull(column)

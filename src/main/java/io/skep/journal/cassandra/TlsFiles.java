@@ -119,7 +119,7 @@ public record TlsFiles(Optional<Path> trust, Optional<Client> client, boolean ch
   private static List<Certificate> certificates(Path file)
       throws IOException, GeneralSecurityException {
     var text = TextFile.readAscii(file);
-    var bytes = // Without a header of PEM, it may be DER.
+    var bytes = // Without a PEM header, the file may be DER.
         text.contains("-----BEGIN")
             ? text.strip().getBytes(StandardCharsets.US_ASCII)
             : Files.readAllBytes(file);

@@ -1,9 +1,9 @@
 /**
  * The swarm's journal in a Cassandra cluster that the operator runs.
  *
- * <p>Events are stored with pekko-persistence-cassandra. Two additional tables define the order of
- * all events and keep a deposed leader from adding to it. Raft is only used to elect the leader.
- * Decision 0009 explains why this is safe.
+ * <p>Events are stored by entity in the tables of pekko-persistence-cassandra. Two more tables
+ * define the order of all events and fence off a deposed leader. Raft is only used to elect the
+ * leader. See docs/dev/decisions/0009-cassandra-fenced-by-term.md for why this is safe.
  */
 @NullMarked
 package io.skep.journal.cassandra;

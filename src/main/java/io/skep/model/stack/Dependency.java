@@ -1,19 +1,19 @@
 package io.skep.model.stack;
 
 /**
- * What a service of a stack waits for before it changes: an entry of {@code depends_on}.
+ * An entry of {@code depends_on}: what a service of a stack waits for before it is deployed.
  *
  * @param service the full name of another service of the stack
- * @param restart whether the tasks of the waiting service are replaced when those of the other are
+ * @param restart whether the dependent service's tasks are replaced whenever that service's are
  */
 public record Dependency(String service, Condition condition, boolean restart) {
-  /** How far the other service must be. */
+  /** The state that the other service must reach. */
   public enum Condition {
     /** One of its containers has started. */
     STARTED,
     /** All its tasks run and are healthy. */
     HEALTHY,
-    /** It is a job, and has completed. */
+    /** The service is a job and has completed. */
     COMPLETED
   }
 }

@@ -14,7 +14,7 @@ public record StackPayload(PayloadSpec spec, String base64) {
     return Objects.requireNonNullElse(spec.name(), "");
   }
 
-  /** Leaves the content out. */
+  /** Omits the content, which may be secret. */
   @Override
   public String toString() {
     return "StackPayload[" + name() + "]";

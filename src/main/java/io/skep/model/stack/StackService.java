@@ -8,13 +8,13 @@ import org.jspecify.annotations.Nullable;
 /**
  * A service of a stack.
  *
- * @param spec as a client would send it, except that it has only the names of secrets and configs
- * @param earlier what Skep 0.4.0 makes of the same keys, if that release's rules have made the
- *     deployed service; else null
+ * @param spec the spec as a client would send it, but with secrets and configs referenced only by
+ *     name
+ * @param earlier the spec that Skep 0.4.0's conversion rules give for the same file, if those rules
+ *     produced the deployed service; otherwise null
  */
 public record StackService(
     ServiceSpec spec, List<Dependency> dependencies, @Nullable ServiceSpec earlier) {
-  /** Copies its list. */
   public StackService {
     dependencies = List.copyOf(dependencies);
   }

@@ -9,7 +9,7 @@ import java.util.List;
  * The objects of a stack, with the full names and the labels that {@code docker stack deploy} gives
  * them. External objects are not listed; services refer to them by name.
  *
- * @param volumes the cluster volumes, with the names of their secrets
+ * @param volumes the cluster volumes, which refer to their secrets by name
  */
 public record StackSpec(
     String name,
@@ -21,13 +21,12 @@ public record StackSpec(
   /** The label that names the stack of an object. */
   public static final String NAMESPACE = ServiceSpec.STACK_LABEL;
 
-  /** The label of a service that has its image as the file names it. */
+  /** The service label that holds the image name as written in the stack file. */
   public static final String IMAGE = "com.docker.stack.image";
 
-  /** The key of a model that is true if the services which keep their images are to update them. */
+  /** A boolean key in a Compose model: update even the images that a deploy would leave as is. */
   public static final String UPDATE_IMAGES = "x-skep-update-images";
 
-  /** Copies its lists. */
   public StackSpec {
     services = List.copyOf(services);
     networks = List.copyOf(networks);

@@ -10,28 +10,27 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Warnings of a plan that say the same about different keys or services.
+ * Warnings of a deployment plan that have the same message for different keys or services.
  *
- * @param text one line for them all
- * @param subjects the keys or services; empty if the warning names none at its start
- * @param changesBehaviour false if the services do the same as without these keys
+ * @param text a single line that summarizes the warnings
+ * @param subjects the keys or services; empty if the warning does not start with one
+ * @param changesBehaviour false if the services behave the same with and without these keys
  */
 public record WarningGroup(String text, List<String> subjects, boolean changesBehaviour) {
   private static final int NAMED = 12;
 
-  /** The subject, the value if it is ignored, and what is said. */
+  /** Captures a warning's subject and message, skipping "VALUE is " before "ignored: ". */
   private static final Pattern PARTS = Pattern.compile("(?s)(\\S+): (?:.*? is (?=ignored: ))?(.*)");
 
   private static final Pattern OF_SERVICE = Pattern.compile("services\\.(.+)\\.(.+)");
 
   private record Statement(String words, boolean changesBehaviour) {}
 
-  /** Copies the list. */
   public WarningGroup {
     subjects = List.copyOf(subjects);
   }
 
-  /** Groups lines of the form {@code SUBJECT: TEXT}. The harmless ones come last. */
+  /** Groups warnings of the form {@code SUBJECT: TEXT}. Groups of harmless warnings come last. */
   public static List<WarningGroup> of(List<String> warnings, Set<String> harmless) {
     Map<Statement, List<String>> same = new LinkedHashMap<>();
     for (String line : warnings) {

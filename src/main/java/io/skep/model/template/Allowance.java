@@ -1,9 +1,10 @@
 package io.skep.model.template;
 
 /**
- * Limits the work of expanding. Nested {@code range} or {@code with} lets a template of a few
- * hundred characters take exponential time or memory, and managers expand templates whenever they
- * replay the log. Steps are counted instead of time, so every node comes to the same result.
+ * Limits the steps and characters that a template expansion may use. Nested {@code range} or {@code
+ * with} lets a template of a few hundred characters take exponential time or memory, and managers
+ * expand templates whenever they replay the log. Steps are counted instead of time, so that every
+ * node gets the same result.
  */
 final class Allowance {
   private final long mostCharacters;
@@ -16,17 +17,17 @@ final class Allowance {
     this.mostCharacters = mostCharacters;
   }
 
-  /** For the fields of one spec together; Linux starts no program with that much environment. */
+  /** The budget for all fields of a spec together; more text than Linux allows as environment. */
   static Allowance ofSpec() {
     return new Allowance(20_000, 4 << 20);
   }
 
-  /** For a secret or config, which may include several others. */
+  /** The budget for a secret or config, which is larger because it may include several others. */
   static Allowance ofPayload() {
     return new Allowance(500_000, 16 << 20);
   }
 
-  /** Adds a step for each character of a template, so only one with loops can run out of them. */
+  /** Allows one more step per character of a template, so that only loops can exceed the limit. */
   void include(String source) {
     mostSteps += source.length();
   }
@@ -38,7 +39,7 @@ final class Allowance {
     }
   }
 
-  /** Counts a text that is written or compared. */
+  /** Charges for a text that is written or compared, and throws if the limit is exceeded. */
   void count(String text) {
     characters += text.length();
     if (characters > mostCharacters) {
@@ -47,7 +48,6 @@ final class Allowance {
     }
   }
 
-  /** Appends a text if that is still allowed. */
   void append(StringBuilder to, String text) {
     count(text);
     to.append(text);

@@ -9,14 +9,14 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 
-/** The built-in functions of Go templates that apply to texts, numbers and maps. */
+/** The built-in functions of Go templates that apply to strings, numbers and maps. */
 final class Builtins {
   static final Set<String> NAMES =
       Set.of(
           "and", "eq", "ge", "gt", "index", "le", "len", "lt", "ne", "not", "or", "print", "printf",
           "println");
 
-  /** The length of a percent sign, a minus and two digits. */
+  /** The longest {@code printf} prefix before the verb: a percent sign, a minus and two digits. */
   private static final int LONGEST_FLAGS = 4;
 
   interface Call {
@@ -44,7 +44,7 @@ final class Builtins {
     };
   }
 
-  /** Comparing texts takes as long as writing them. */
+  /** Charges the budget for the string arguments, because comparing costs as much as writing. */
   private static List<Object> compared(List<Object> arguments, Allowance allowance) {
     for (Object argument : arguments) {
       if (argument instanceof String text) {
@@ -71,7 +71,7 @@ final class Builtins {
     return arguments.getFirst();
   }
 
-  /** Implements {@code join separator text...}; a map stands for its values. */
+  /** Implements {@code join separator text...}. */
   static Object join(List<Object> arguments, Allowance allowance) {
     if (arguments.isEmpty()) {
       throw new TemplateException("wrong number of args for join: want at least 1 got 0");

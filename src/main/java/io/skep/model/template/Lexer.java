@@ -3,12 +3,15 @@ package io.skep.model.template;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Splits a template into texts and actions, and actions into tokens. */
+/**
+ * Splits a Go template into literal text and actions (the parts in double braces), and actions into
+ * tokens.
+ */
 final class Lexer {
   private static final String OPEN = "{{";
   private static final String CLOSE = "}}";
 
-  /** A text, or the tokens of an action. */
+  /** Literal text, or the tokens of an action. */
   sealed interface Part {}
 
   record Text(String text) implements Part {}
@@ -188,7 +191,7 @@ final class Lexer {
     return "\"" + text.replace("\\", "\\\\").replace("\"", "\\\"") + "\"";
   }
 
-  /** Returns an error for the line at the present position. */
+  /** Returns a syntax error for the line at the current position. */
   TemplateException mistake(String words) {
     return mistake(name, source, Math.min(position, source.length()), words);
   }

@@ -9,7 +9,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 
-/** Parses a template. */
+/** A recursive descent parser for Go templates; builds a syntax tree from the lexer's output. */
 final class Parser {
   private static final Set<String> STILL_UNKNOWN =
       Set.of("block", "break", "continue", "define", "template");

@@ -11,9 +11,12 @@ import java.util.Optional;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** Expands the fields of a container spec in which Swarm allows templates. */
+/** Expands Go templates, such as {@code {{.Task.Slot}}}, in the fields of a container spec. */
 public final class SpecTemplates {
+
+  /** The root value of the templates, which Go calls "dot". */
   private final Struct dot;
+
   private final Allowance allowance = Allowance.ofSpec();
 
   private SpecTemplates(TaskContext context) {

@@ -5,23 +5,21 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 
 /**
- * A value with fields.
+ * Stands in for a Go struct in templates: a value with named fields.
  *
  * @param goType the name of the type in Go's error messages
- * @param fields texts, numbers, maps of texts, or further structs
+ * @param fields strings, numbers, maps of strings, or nested structs
  */
 public record Struct(String goType, Map<String, Object> fields) {
-  /** Copies the fields. They keep their order, in which a whole struct is printed. */
+  /** Copies the fields and preserves their order, in which the struct is printed. */
   public Struct {
     fields = Collections.unmodifiableMap(new LinkedHashMap<>(fields));
   }
 
-  /** Returns a struct without fields. */
   static Struct of(String goType) {
     return new Struct(goType, Map.of());
   }
 
-  /** Returns the struct with one more field. */
   Struct with(String name, Object value) {
     Map<String, Object> more = new LinkedHashMap<>(fields);
     more.put(name, value);

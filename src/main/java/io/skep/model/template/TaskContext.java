@@ -15,7 +15,6 @@ public record TaskContext(
     String taskId,
     String taskName,
     String slot) {
-  /** Copies the labels. */
   public TaskContext {
     serviceLabels = Immutable.sortedOrEmpty(serviceLabels);
   }
@@ -34,7 +33,7 @@ public record TaskContext(
           "taskname",
           "1");
 
-  /** Returns the root value of the templates. */
+  /** Returns the root value of the templates, which Go calls "dot". */
   public Struct dot() {
     Struct platform =
         Struct.of("struct { Architecture string; OS string }")

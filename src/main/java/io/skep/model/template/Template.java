@@ -12,8 +12,9 @@ import java.util.Set;
 import java.util.TreeMap;
 
 /**
- * A subset of Go's template language: values, fields, pipelines, function calls, {@code if}, {@code
- * with}, {@code range}. An unknown field or key is an error.
+ * Evaluates a subset of Go's template language: values, fields, pipelines, function calls, {@code
+ * if}, {@code with} and {@code range}. An unknown field or key is an error. As in Go, "dot" is the
+ * current value, which fields are looked up in.
  */
 public final class Template {
   private static final String NAME = "expansion";
@@ -44,13 +45,13 @@ public final class Template {
    * Expands the template of a secret or config.
    *
    * @throws TemplateException if its syntax is wrong, if it refers to something unknown, or if it
-   *     takes more than its {@link Allowance}
+   *     exceeds its {@link Allowance}
    */
   public static String expand(String source, Struct dot, Map<String, Function> functions) {
     return expand(source, dot, functions, Allowance.ofPayload());
   }
 
-  /** Expands one field of a spec, which is allowed less; throws {@link TemplateException}. */
+  /** Expands one field of a spec, with a smaller budget; throws {@link TemplateException}. */
   public static String expand(String source, Struct dot) {
     return expand(source, dot, Map.of(), Allowance.ofSpec());
   }
@@ -82,7 +83,7 @@ public final class Template {
     return result;
   }
 
-  /** Returns why the template of a secret or config cannot be parsed; empty if it can. */
+  /** Returns the syntax error in the template of a secret or config; empty if there is none. */
   public static Optional<String> payloadFault(String source) {
     Set<String> names = new HashSet<>(Builtins.NAMES);
     names.addAll(List.of("join", "env", "secret", "config"));

@@ -1,15 +1,14 @@
 package io.skep.model.template;
 
-/** An invalid template, or one that cannot be expanded; the message is that of Go. */
+/** An invalid template, or one that cannot be expanded. The message matches Go's. */
 public final class TemplateException extends RuntimeException {
   private static final long serialVersionUID = 1L;
 
-  /** Creates it with Go's message. */
   public TemplateException(String message) {
     super(message);
   }
 
-  /** Returns Go's message. */
+  /** Returns the message, never null. */
   public String words() {
     return String.valueOf(getMessage());
   }

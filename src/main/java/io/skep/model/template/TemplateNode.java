@@ -2,7 +2,7 @@ package io.skep.model.template;
 
 import java.util.List;
 
-/** A node of the syntax tree of a template. */
+/** A node in the syntax tree of a Go template. As in Go, "dot" is the current value. */
 sealed interface TemplateNode {
   /** Literal text. */
   record Plain(String text) implements TemplateNode {}
@@ -31,7 +31,7 @@ sealed interface TemplateNode {
   /** A function, a value or an argument in a command. */
   sealed interface Operand {}
 
-  /** The dot, or one of its fields; without names it is the dot itself. */
+  /** The dot (or {@code $}, if from the root), followed by zero or more field names. */
   record Field(List<String> names, boolean ofRoot, int at) implements Operand {
     String text() {
       return (ofRoot ? "$" : "") + (names.isEmpty() ? "." : "." + String.join(".", names));

@@ -1,12 +1,11 @@
 package io.skep.model.template;
 
 /**
- * A token of an action.
+ * A token of an action, which is a part of a Go template in double braces.
  *
- * @param at its position in the template, from 0
+ * @param at the token's position in the template, from 0
  */
 record Token(Kind kind, String text, int at) {
-  /** The kind of a token. */
   enum Kind {
     /** {@code .Name}, including the dot. */
     FIELD,
@@ -14,13 +13,13 @@ record Token(Kind kind, String text, int at) {
     DOT,
     /** The name of a function, or a keyword. */
     NAME,
-    /** A quoted text, without its quotes. */
+    /** A string literal, without its quotes. */
     STRING,
     NUMBER,
     PIPE,
     OPEN,
     CLOSE,
-    /** {@code $}. */
+    /** {@code $}, the template's root value. */
     ROOT,
     /** The end of the action. */
     END

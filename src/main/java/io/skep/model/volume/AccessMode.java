@@ -5,7 +5,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How tasks may share a volume, and in which form they get it.
+ * How tasks may share a cluster volume, and whether they get a file system or a block device.
  *
  * @param scope {@code single} for one node at a time, or {@code multi}
  * @param sharing {@code none}, {@code readonly}, {@code onewriter} or {@code all}
@@ -19,47 +19,45 @@ public record AccessMode(
   static final List<String> SCOPES = List.of("single", "multi");
   static final List<String> SHARINGS = List.of("none", "readonly", "onewriter", "all");
 
-  /** A file system. */
+  /** Access as a mounted file system. */
   @DockerJson
   public record MountVolume(@Nullable String fsType, List<String> mountFlags) {
-    /** Copies the list, and takes an absent one as empty. */
     public MountVolume {
       mountFlags = mountFlags == null ? List.of() : List.copyOf(mountFlags);
     }
   }
 
-  /** A raw device. */
+  /** Access as a raw block device. */
   @DockerJson
   public record BlockVolume() {}
 
-  /** Fills in Swarm's defaults. Of both forms, the file system wins. */
+  /** Fills in Swarm's defaults. If both access types are set, the file system wins. */
   public AccessMode {
     scope = scope == null || scope.isEmpty() ? "single" : scope;
     sharing = sharing == null || sharing.isEmpty() ? "none" : sharing;
     blockVolume = mountVolume == null ? blockVolume : null;
   }
 
-  /** Whether it is attached to one node at a time. A volume for one task is, in any scope. */
+  /** Whether the volume is attached to one node at a time. An unshared one is, in any scope. */
   public boolean onOneNode() {
     return !scope.equals("multi") || sharing.equals("none");
   }
 
-  /** Whether no task may write. */
   public boolean onlyReads() {
     return sharing.equals("readonly");
   }
 
-  /** Whether readers get a read-only mount of their own, as only one node may have another. */
+  /** Whether readers get a separate read-only mount, because only one node may mount to write. */
   public boolean mountsReadersApart() {
     return !onOneNode() && sharing.equals("onewriter");
   }
 
-  /** Whether a task that a dead node may still run would be in the way of one elsewhere. */
+  /** Whether a task still running on an unreachable node would conflict with one elsewhere. */
   public boolean needsFencing() {
     return onOneNode() || sharing.equals("onewriter");
   }
 
-  /** Whether two tasks may use it at the same time, given whether each writes. */
+  /** Whether two tasks may use the volume at the same time, given whether each writes. */
   public boolean allows(boolean writes, boolean otherWrites) {
     return switch (sharing) {
       case "none" -> false;

@@ -9,17 +9,16 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A mount of type {@code cluster}.
+ * A task's mount of type {@code cluster}, which uses a CSI volume.
  *
- * @param source the name of a volume, or {@code group:NAME}
+ * @param source the name of a volume, or {@code group:NAME} for any volume of that group
  */
 public record ClusterMount(String source, String target, boolean writes) {
-  /** The type of such mounts. */
   public static final String TYPE = "cluster";
 
   private static final String GROUP = "group:";
 
-  /** Returns those of a task. */
+  /** Returns the cluster mounts in a task spec. */
   public static List<ClusterMount> of(@Nullable TaskSpec spec) {
     ContainerSpec container = spec == null ? null : spec.containerSpec();
     List<Mount> mounts = container == null ? null : container.mounts();
@@ -36,14 +35,14 @@ public record ClusterMount(String source, String target, boolean writes) {
             .toList();
   }
 
-  /** Returns the group from which it takes any volume; empty if it names one volume. */
+  /** Returns the volume group that the source names; empty if it names a single volume. */
   public Optional<String> group() {
     return source.startsWith(GROUP)
         ? Optional.of(source.substring(GROUP.length()))
         : Optional.empty();
   }
 
-  /** Whether it names this volume or its group. */
+  /** Whether the source names the given volume or its group. */
   public boolean selects(VolumeSpec volume) {
     return group()
         .map(group -> group.equals(SpecFaults.orEmpty(volume.clusterVolumeSpec().group())))

@@ -7,7 +7,7 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What makes a volume one of the swarm. Only the availability can be changed.
+ * The swarm-specific settings of a cluster (CSI) volume. Only the availability can be changed.
  *
  * @param group lets a task mount any volume of that group
  * @param availability {@code active}, {@code pause} or {@code drain}
@@ -21,29 +21,27 @@ public record ClusterVolumeSpec(
     List<Credential> secrets,
     String availability) {
 
-  /** Where the driver must make the volume accessible, and where it should. */
+  /** The topologies from which the volume must be accessible, and those that are preferred. */
   @DockerJson
   public record Requirements(List<Topology> requisite, List<Topology> preferred) {
-    /** Copies the lists, and takes absent ones as empty. */
     public Requirements {
       requisite = requisite == null ? List.of() : List.copyOf(requisite);
       preferred = preferred == null ? List.of() : List.copyOf(preferred);
     }
   }
 
-  /** The least and the most bytes; 0 leaves one open. */
+  /** The minimum and maximum size in bytes; 0 means no bound. */
   @DockerJson
   public record CapacityRange(long requiredBytes, long limitBytes) {}
 
   /**
-   * A secret that the driver gets with its calls.
+   * A secret that is passed to the CSI driver with each call.
    *
-   * @param key the driver's name for it
-   * @param secret the id of a secret of the swarm
+   * @param key the driver's name for the secret
+   * @param secret the ID of a swarm secret
    */
   @DockerJson
   public record Credential(String key, String secret) {
-    /** Takes absent texts as empty. */
     public Credential {
       key = Objects.requireNonNullElse(key, "");
       secret = Objects.requireNonNullElse(secret, "");
@@ -57,13 +55,11 @@ public record ClusterVolumeSpec(
     availability = availability == null || availability.isEmpty() ? "active" : availability;
   }
 
-  /** Returns the same spec with another availability. */
   public ClusterVolumeSpec withAvailability(String other) {
     return new ClusterVolumeSpec(
         group, accessMode, accessibilityRequirements, capacityRange, secrets, other);
   }
 
-  /** Returns the same spec with other secrets. */
   public ClusterVolumeSpec withSecrets(List<Credential> others) {
     return new ClusterVolumeSpec(
         group, accessMode, accessibilityRequirements, capacityRange, others, availability);

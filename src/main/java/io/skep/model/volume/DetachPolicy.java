@@ -9,26 +9,28 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * When a volume is detached from a node that is down. Nothing in CSI tells a driver that cuts the
- * node off from one that only answers so, and a node that is down may still write. So a volume for
- * one writer is detached only if a label vouches for its driver.
+ * Decides when a cluster volume is detached from a node that is down.
+ *
+ * <p>Such a node may still be writing, and CSI does not reveal whether a driver really cuts off
+ * (fences) the node or only reports success. So a single-writer volume is detached automatically
+ * only if a label on the volume or the node allows it.
  */
 public final class DetachPolicy {
-  /** The label of a volume: {@code never}, or a duration in Go's format. */
+  /** The volume label for the delay: {@code never}, or a duration in Go's format. */
   public static final String LABEL = "io.skep.volume.detach-after";
 
-  /** The label of a node: the drivers that can cut it off from their volumes, with commas. */
+  /** The node label that lists, with commas, the drivers that are trusted to fence the node. */
   public static final String TRUSTED = "io.skep.volume.trusted-drivers";
 
-  /** Longer than most hosts need for a reboot. */
+  /** Chosen to be longer than most hosts need for a reboot. */
   private static final Duration DEFAULT = Duration.ofMinutes(2);
 
   private DetachPolicy() {}
 
   /**
-   * Returns how long to wait for the node; empty if only a command ends the wait.
+   * Returns how long to wait before detaching; empty if only an operator's command may detach.
    *
-   * @param node its labels; none if it was removed
+   * @param node the node's labels; empty if the node was removed
    * @param trustsAll whether every driver counts as trusted, as in release 0.3.0
    */
   public static Optional<Duration> of(
@@ -44,7 +46,7 @@ public final class DetachPolicy {
     return harmless || trusted || trustsAll ? Optional.of(DEFAULT) : Optional.empty();
   }
 
-  /** Whether the volume's own label rules out that it is detached without a command. */
+  /** Whether the volume's label forbids automatic detaching. */
   public static boolean isNever(VolumeSpec spec) {
     return "never".equals(spec.labels().get(LABEL));
   }

@@ -5,9 +5,9 @@ import io.skep.model.VolumeId;
 import io.skep.model.json.DockerJson;
 
 /**
- * The volume that the scheduler has chosen for a mount of a task.
+ * The cluster volume that the scheduler has chosen for a mount of a task.
  *
- * @param source that of the mount: the name of a volume, or {@code group:NAME}
+ * @param source the mount's source: the name of a volume, or {@code group:NAME}
  */
 @DockerJson
 public record TaskVolume(@JsonProperty("ID") VolumeId id, String source, String target) {}

@@ -10,10 +10,10 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a driver has said of a volume that it created.
+ * What a CSI driver reported about a volume that it created.
  *
- * @param volumeId the driver's id
- * @param accessibleTopology empty if all nodes can reach it
+ * @param volumeId the driver's ID for the volume
+ * @param accessibleTopology where the volume is accessible; empty if all nodes can reach it
  */
 @DockerJson
 public record VolumeInfo(
@@ -22,13 +22,12 @@ public record VolumeInfo(
     @JsonProperty("VolumeID") String volumeId,
     List<Topology> accessibleTopology) {
 
-  /** Copies the collections, and takes absent ones as empty. */
   public VolumeInfo {
     volumeContext = Immutable.sortedOrEmpty(volumeContext);
     accessibleTopology = accessibleTopology == null ? List.of() : List.copyOf(accessibleTopology);
   }
 
-  /** Whether a node in this place can use the volume; one that names no place can. */
+  /** Whether a node with the given topology can use the volume; true if the node has none. */
   public boolean reaches(@Nullable Topology place) {
     return place == null
         || accessibleTopology.isEmpty()

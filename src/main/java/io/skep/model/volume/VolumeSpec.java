@@ -6,9 +6,9 @@ import java.util.Map;
 import java.util.Objects;
 
 /**
- * A cluster volume as its user has asked for it: the body of {@code POST /volumes/create}.
+ * The spec of a cluster volume: the body of {@code POST /volumes/create}.
  *
- * @param driverOpts the parameters for the driver
+ * @param driverOpts the parameters for the CSI driver
  */
 @DockerJson
 public record VolumeSpec(
@@ -18,7 +18,6 @@ public record VolumeSpec(
     Map<String, String> labels,
     ClusterVolumeSpec clusterVolumeSpec) {
 
-  /** Copies the maps, and takes what is absent as empty. */
   public VolumeSpec {
     name = Objects.requireNonNullElse(name, "");
     driver = Objects.requireNonNullElse(driver, "");
@@ -26,12 +25,11 @@ public record VolumeSpec(
     labels = Immutable.sortedOrEmpty(labels);
   }
 
-  /** Returns the access mode, which every spec has that passed {@link VolumeSpecs#check}. */
+  /** Returns the access mode, which is set in every spec that passed {@link VolumeSpecs#check}. */
   public AccessMode mode() {
     return Objects.requireNonNull(clusterVolumeSpec.accessMode(), "refused before");
   }
 
-  /** Returns the same volume with other settings for the swarm. */
   public VolumeSpec with(ClusterVolumeSpec other) {
     return new VolumeSpec(name, driver, driverOpts, labels, other);
   }

@@ -9,16 +9,16 @@ import java.util.Set;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/** Finds faults in the specs of cluster volumes, with Swarm's messages where it has some. */
+/** Validates the specs of cluster volumes, with Docker Swarm's messages where they exist. */
 public final class VolumeSpecs {
   private static final List<String> AVAILABILITIES = List.of("active", "pause", "drain");
 
-  /** The engine's rule for local volumes, within the length that CSI allows. */
+  /** Docker's rule for the names of local volumes, limited to the length that CSI allows. */
   private static final Pattern NAME = Pattern.compile("[a-zA-Z0-9][a-zA-Z0-9_.-]{0,127}");
 
   private VolumeSpecs() {}
 
-  /** Returns the first fault of a new volume. */
+  /** Returns the first error in the spec of a new volume. */
   public static Optional<SpecFault> check(VolumeSpec spec) {
     ClusterVolumeSpec cluster = spec.clusterVolumeSpec();
     AccessMode mode = cluster.accessMode();
@@ -41,7 +41,6 @@ public final class VolumeSpecs {
         .or(() -> DetachPolicy.check(spec.labels()));
   }
 
-  /** Returns what is wrong with an availability. */
   public static Optional<SpecFault> availability(String word) {
     return oneOf("availability", word, AVAILABILITIES);
   }

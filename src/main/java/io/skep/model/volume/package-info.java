@@ -1,4 +1,4 @@
-/** Cluster volumes: their specs, what a driver says of them, and how tasks mount them. */
+/** Cluster (CSI) volumes: their specs, what drivers report about them, and how tasks mount them. */
 @NullMarked
 package io.skep.model.volume;
 

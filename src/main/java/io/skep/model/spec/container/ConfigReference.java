@@ -14,6 +14,8 @@ public record ConfigReference(
     @Nullable RuntimeTarget runtime,
     @JsonProperty("ConfigID") @JsonInclude @Nullable String configId,
     @JsonInclude @Nullable String configName) {
+
+  /** Returns a copy whose ID is the function's result for the current ID and the name. */
   ConfigReference withId(BinaryOperator<String> next) {
     String id = next.apply(SpecFaults.orEmpty(configId), SpecFaults.orEmpty(configName));
     return new ConfigReference(file, runtime, id, configName);

@@ -42,7 +42,6 @@ public record ContainerSpec(
     @Nullable List<String> capabilityDrop,
     @Nullable List<Ulimit> ulimits,
     @OmitZero long oomScoreAdj) {
-  /** Copies its collections. */
   public ContainerSpec {
     labels = Immutable.sorted(labels);
     command = Immutable.list(command);
@@ -59,7 +58,7 @@ public record ContainerSpec(
     ulimits = Immutable.list(ulimits);
   }
 
-  /** Returns the same spec with its templates expanded. */
+  /** Returns a copy with the three fields in which templates are allowed replaced. */
   public ContainerSpec expanded(
       @Nullable String newHostname,
       @Nullable List<String> newEnv,
@@ -95,7 +94,7 @@ public record ContainerSpec(
         oomScoreAdj);
   }
 
-  /** Returns the form that Swarm stores, with this isolation. */
+  /** Returns the form that Swarm stores, with the given isolation mode. */
   public ContainerSpec stored(String other) {
     return new ContainerSpec(
         image,
@@ -128,17 +127,15 @@ public record ContainerSpec(
         oomScoreAdj);
   }
 
-  /** Returns the same spec with these defaults, for fields that are not set. */
+  /** Returns a copy with the given stop grace period, in nanoseconds, and DNS settings. */
   public ContainerSpec withDefaults(long stopGrace, DnsConfig dns) {
     return with(privileges, stopGrace, dns);
   }
 
-  /** Returns this spec with other privileges. */
   public ContainerSpec withPrivileges(@Nullable Privileges next) {
     return with(next, stopGracePeriod, dnsConfig);
   }
 
-  /** Returns this spec with other resolver settings. */
   public ContainerSpec withDnsConfig(@Nullable DnsConfig next) {
     return with(privileges, stopGracePeriod, next);
   }
@@ -176,7 +173,6 @@ public record ContainerSpec(
         oomScoreAdj);
   }
 
-  /** Returns this spec with another image. */
   public ContainerSpec withImage(String next) {
     return new ContainerSpec(
         next,
@@ -209,7 +205,7 @@ public record ContainerSpec(
         oomScoreAdj);
   }
 
-  /** Returns the spec with a label, or without it if the value is null. */
+  /** Returns a copy with the label set, or removed if the value is null. */
   public ContainerSpec withLabel(String key, @Nullable String value) {
     Map<String, String> next = new TreeMap<>(labels == null ? Map.of() : labels);
     next.compute(key, (_, _) -> value);
@@ -245,15 +241,15 @@ public record ContainerSpec(
   }
 
   /**
-   * Returns this spec with other ids in its references to secrets and configs. Each function maps
-   * the present id and the name to the next id.
+   * Returns a copy with new IDs in its references to secrets and configs ("payloads"). Each
+   * function maps the current ID and the name to the new ID.
    */
   public ContainerSpec withPayloadIds(
       BinaryOperator<String> ofSecret, BinaryOperator<String> ofConfig) {
     return withPayloads(each -> each.withId(ofSecret), each -> each.withId(ofConfig));
   }
 
-  /** Returns this spec with other references to secrets and configs. */
+  /** Returns a copy with each secret and config reference mapped by the given function. */
   public ContainerSpec withPayloads(
       UnaryOperator<SecretReference> ofSecret, UnaryOperator<ConfigReference> ofConfig) {
     return new ContainerSpec(
@@ -287,7 +283,6 @@ public record ContainerSpec(
         oomScoreAdj);
   }
 
-  /** Returns the same spec with other mounts. */
   public ContainerSpec withMounts(List<Mount> next) {
     return new ContainerSpec(
         image,
@@ -320,7 +315,7 @@ public record ContainerSpec(
         oomScoreAdj);
   }
 
-  /** Whether it may write to a named volume or a path of its host; sockets keep no data. */
+  /** Whether the container may write to a named volume or a host path other than a socket. */
   public boolean writesToStorage() {
     return mounts != null
         && mounts.stream().anyMatch(mount -> mount.allowsWrites() && !mount.namesSocket());

@@ -11,14 +11,12 @@ public record DnsConfig(
     @Nullable List<String> nameservers,
     @Nullable List<String> search,
     @Nullable List<String> options) {
-  /** Copies its collections. */
   public DnsConfig {
     nameservers = Immutable.list(nameservers);
     search = Immutable.list(search);
     options = Immutable.list(options);
   }
 
-  /** Returns the same settings with other name servers. */
   public DnsConfig withNameservers(@Nullable List<String> next) {
     return new DnsConfig(next, search, options);
   }

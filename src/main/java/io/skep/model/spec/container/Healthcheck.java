@@ -15,7 +15,6 @@ public record Healthcheck(
     @OmitZero long startPeriod,
     @OmitZero long startInterval,
     @OmitZero long retries) {
-  /** Copies its collections. */
   public Healthcheck {
     test = Immutable.list(test);
   }

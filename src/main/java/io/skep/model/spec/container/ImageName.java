@@ -10,7 +10,7 @@ public final class ImageName {
 
   private ImageName() {}
 
-  /** The short form of the name, with the tag {@code latest} if it has neither tag nor digest. */
+  /** Returns Docker's short ("familiar") form, with {@code :latest} if it has no tag or digest. */
   public static String familiar(String name) {
     if (name.isEmpty() || ID.matcher(name).matches()) {
       return name;
@@ -24,7 +24,6 @@ public final class ImageName {
     return familiar(name).replaceFirst("(:[^:/@]*)?(@.*)?$", "");
   }
 
-  /** The name without its digest. */
   public static String withoutDigest(String name) {
     return name.replaceFirst("@.*", "");
   }
@@ -40,7 +39,6 @@ public final class ImageName {
     return parts.length == 2 && parts[0].matches("localhost|.*[.:A-Z].*") ? parts[0] : "";
   }
 
-  /** Whether two images are in the same registry. */
   public static boolean shareRegistry(String one, String other) {
     return registry(one).equals(registry(other));
   }

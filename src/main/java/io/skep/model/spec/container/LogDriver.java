@@ -5,10 +5,9 @@ import io.skep.model.json.DockerJson;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** A driver and its options, for logs, volumes, and the like. */
+/** A driver's name and options. Used for log drivers, and also for volume and secret drivers. */
 @DockerJson
 public record LogDriver(@Nullable String name, @Nullable Map<String, String> options) {
-  /** Copies its collections. */
   public LogDriver {
     options = Immutable.sorted(options);
   }

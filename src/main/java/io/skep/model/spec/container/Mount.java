@@ -27,7 +27,6 @@ public record Mount(
     return new Mount("bind", source, target, readOnly, null, null, null, null, null, null);
   }
 
-  /** Returns the same mount with another source. */
   public Mount withSource(String other) {
     return new Mount(
         type,
@@ -42,7 +41,7 @@ public record Mount(
         clusterOptions);
   }
 
-  /** Returns the same mount of a volume, with these labels for a volume that it creates. */
+  /** Returns a copy of this volume mount with the labels that a newly created volume gets. */
   public Mount withVolumeLabels(Map<String, String> labels) {
     VolumeOptions old =
         Objects.requireNonNullElse(volumeOptions, new VolumeOptions(false, null, null, null));
@@ -71,18 +70,16 @@ public record Mount(
     return !readOnly && !SpecFaults.isEmpty(source);
   }
 
-  /** Whether its source is an image. */
   @JsonIgnore
   public boolean isImage() {
     return "image".equals(type);
   }
 
-  /** Whether it is a volume without a name. */
   public boolean lacksName() {
     return "volume".equals(type) && SpecFaults.isEmpty(source);
   }
 
-  /** Whether the name of its source is that of a socket. */
+  /** Whether the source looks like a Unix socket, judging by its name. */
   public boolean namesSocket() {
     return SpecFaults.orEmpty(source).endsWith(".sock");
   }

@@ -14,7 +14,6 @@ public record Privileges(
     @Nullable SeccompOptions seccomp,
     @Nullable AppArmorOptions appArmor,
     @OmitZero boolean noNewPrivileges) {
-  /** Returns the same options with others for seccomp. */
   public Privileges withSeccomp(@Nullable SeccompOptions next) {
     return new Privileges(credentialSpec, selinuxContext, next, appArmor, noNewPrivileges);
   }

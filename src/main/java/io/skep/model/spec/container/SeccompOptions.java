@@ -4,7 +4,7 @@ import io.skep.model.json.DockerJson;
 import java.util.Base64;
 import org.jspecify.annotations.Nullable;
 
-/** Seccomp mode and, for `custom`, the base64 profile. */
+/** The seccomp mode and, for mode {@code custom}, the profile in base64. */
 @DockerJson
 public record SeccompOptions(@Nullable String mode, @Nullable String profile) {
   /**

@@ -13,6 +13,8 @@ public record SecretReference(
     @Nullable FileTarget file,
     @JsonProperty("SecretID") @JsonInclude @Nullable String secretId,
     @JsonInclude @Nullable String secretName) {
+
+  /** Returns a copy whose ID is the function's result for the current ID and the name. */
   SecretReference withId(BinaryOperator<String> next) {
     String id = next.apply(SpecFaults.orEmpty(secretId), SpecFaults.orEmpty(secretName));
     return new SecretReference(file, id, secretName);

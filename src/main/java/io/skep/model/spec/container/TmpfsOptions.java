@@ -16,12 +16,11 @@ public record TmpfsOptions(
           "[ug]id=\\d{1,10}|nr_(inodes|blocks)=\\d{1,19}[kmgKMG]?|suid|dev|a?sync|dirsync"
               + "|(no)?(atime|diratime|relatime|strictatime)");
 
-  /** Whether an option such as {@code uid=1000} is one beyond Swarm's that nodes pass on. */
+  /** Whether an option, such as {@code uid=1000}, is one that Skep supports and Swarm does not. */
   public static boolean isFurther(String option) {
     return FURTHER.matcher(option).matches();
   }
 
-  /** Copies its collections. */
   public TmpfsOptions {
     options = Immutable.list(options);
   }

@@ -13,7 +13,6 @@ public record VolumeOptions(
     @Nullable Map<String, String> labels,
     @Nullable String subpath,
     @Nullable LogDriver driverConfig) {
-  /** Copies its collections. */
   public VolumeOptions {
     labels = Immutable.sorted(labels);
   }

@@ -4,10 +4,11 @@ import java.util.Optional;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** Runs checks in order, up to the first fault. */
+/** Building blocks for spec validation, where a check returns its error or an empty result. */
 public final class SpecFaults {
   private SpecFaults() {}
 
+  /** Runs the checks in order and returns the first error; the remaining checks do not run. */
   @SafeVarargs
   public static Optional<SpecFault> first(Supplier<Optional<SpecFault>>... checks) {
     for (Supplier<Optional<SpecFault>> check : checks) {
@@ -27,7 +28,6 @@ public final class SpecFaults {
     return bad ? Optional.of(SpecFault.unreadable(message)) : Optional.empty();
   }
 
-  /** Returns the text, or an empty one for null. */
   public static String orEmpty(@Nullable String text) {
     return text == null ? "" : text;
   }

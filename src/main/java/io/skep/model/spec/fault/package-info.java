@@ -1,4 +1,4 @@
-/** What is wrong with a spec, in the words of Swarm. */
+/** Validation errors ("faults") in specs, with the same messages as Docker Swarm. */
 @NullMarked
 package io.skep.model.spec.fault;
 

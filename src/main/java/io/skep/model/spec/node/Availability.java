@@ -4,11 +4,11 @@ import io.skep.model.json.ApiString;
 
 /** Whether a node runs tasks, as set by the operator. */
 public enum Availability implements ApiString {
-  /** It takes new tasks. */
+  /** The node accepts new tasks. */
   ACTIVE("active"),
-  /** It keeps its tasks and takes no new ones. */
+  /** The node keeps its tasks but accepts no new ones. */
   PAUSE("pause"),
-  /** Its tasks are moved to other nodes. */
+  /** The node's tasks are moved to other nodes. */
   DRAIN("drain");
 
   private final String text;

@@ -7,9 +7,9 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a driver says of the node that it runs on.
+ * What a CSI (Container Storage Interface) driver reports about the node that it runs on.
  *
- * @param nodeId the driver's name for the host
+ * @param nodeId the driver's own ID for the host
  * @param maxVolumesPerNode 0 for no limit
  */
 @DockerJson
@@ -19,13 +19,12 @@ public record CsiInfo(
     @OmitZero long maxVolumesPerNode,
     @Nullable Topology accessibleTopology) {
 
-  /** Takes absent texts as empty. */
   public CsiInfo {
     pluginName = Objects.requireNonNullElse(pluginName, "");
     nodeId = Objects.requireNonNullElse(nodeId, "");
   }
 
-  /** Whether two names are those of one driver, as {@code x} and {@code x:latest} are. */
+  /** Whether both names refer to the same driver, as {@code x} and {@code x:latest} do. */
   public static boolean sameDriver(String one, String other) {
     return one.equals(other) || one.equals(other + ":latest") || other.equals(one + ":latest");
   }

@@ -12,7 +12,6 @@ public record EngineDescription(
     @Nullable String engineVersion,
     @Nullable Map<String, String> labels,
     @Nullable List<PluginDescription> plugins) {
-  /** Copies its collections. */
   public EngineDescription {
     labels = Immutable.sorted(labels);
     plugins = Immutable.list(plugins);

@@ -3,9 +3,11 @@ package io.skep.model.spec.node;
 import io.skep.model.Immutable;
 
 /**
- * The label of a node that is away for a short time only, as for a reboot. Its slots wait for their
- * data without a time limit. A drain moves the tasks that can run elsewhere, and leaves the others
- * running until its deadline, because the replacements of the first may need them to start.
+ * The label that marks a node as down only briefly, as for a reboot.
+ *
+ * <p>Task slots whose data is on such a node wait for it without a time limit. A drain of the node
+ * moves the tasks that can run elsewhere, and leaves the others running until the drain's deadline,
+ * because the replacements of the moved tasks may need them in order to start.
  */
 public final class Maintenance {
   public static final String LABEL = "io.skep.maintenance";
@@ -15,12 +17,11 @@ public final class Maintenance {
 
   private Maintenance() {}
 
-  /** Whether a node has the label. */
   public static boolean isOn(NodeSpec spec) {
     return "true".equals(Immutable.sortedOrEmpty(spec.labels()).get(LABEL));
   }
 
-  /** Returns the command that has set the label, and that goes on if it is run again. */
+  /** Returns the CLI command that set the label. Running it again resumes the maintenance. */
   public static String command(NodeSpec spec) {
     return Immutable.sortedOrEmpty(spec.labels()).containsKey(REBOOT_LABEL)
         ? "skep reboot"

@@ -13,15 +13,13 @@ import org.jspecify.annotations.Nullable;
 /**
  * The description of a node, as reported by its agent.
  *
- * @param dataPathAddress the IP address for the traffic of containers; null if it is the node's
- *     address
- * @param tunnelKey the node's public key for WireGuard, in base64; null if it cannot take part in
+ * @param dataPathAddress the IP address for container traffic; null if it is the node's address
+ * @param tunnelKey the node's public WireGuard key, in base64; null if the node cannot take part in
  *     encrypted networks
- * @param release that of the node's daemon; null if it does not tell
- * @param routes the subnets that its host and its engine use; none if it does not tell
- * @param csiInfo its drivers of cluster volumes
- * @param dataPathMtu that of its device for the traffic of containers; null unless it is smaller
- *     than usual
+ * @param release the release of the node's Skep daemon; null if not reported
+ * @param routes the subnets that the node's host and Docker engine use; empty if not reported
+ * @param csiInfo the node's CSI drivers for cluster volumes
+ * @param dataPathMtu the MTU of the interface for container traffic; null unless below the default
  */
 @DockerJson
 public record NodeDescription(
@@ -38,35 +36,34 @@ public record NodeDescription(
     @JsonProperty("DataPathMTU") @JsonInclude(JsonInclude.Include.NON_NULL)
         @Nullable Integer dataPathMtu) {
   /**
-   * A label of the engine on nodes that are not connected to the others: the reason. Their tasks
-   * get no connections from other nodes.
+   * An engine label on nodes that cannot join overlay networks; its value is the reason. Tasks on
+   * such a node get no connections from other nodes.
    */
   public static final String APART = "io.skep.networks-missing";
 
-  /** Copies the lists, and takes absent ones as empty. */
   public NodeDescription {
     routes = routes == null ? List.of() : List.copyOf(routes);
     csiInfo = csiInfo == null ? List.of() : List.copyOf(csiInfo);
   }
 
-  /** Returns what this driver of cluster volumes says of the node; empty if the node lacks it. */
+  /** Returns what the named CSI driver reports about the node; empty if it is not installed. */
   public Optional<CsiInfo> driver(String name) {
     return csiInfo.stream().filter(each -> CsiInfo.sameDriver(each.pluginName(), name)).findFirst();
   }
 
-  /** The MTU that a node can carry, within what networks work with. */
+  /** Returns the node's data path MTU, clamped between the minimum and the default for networks. */
   public static int mtu(@Nullable NodeDescription description) {
     Integer told = description == null ? null : description.dataPathMtu;
     return told == null ? NetworkMtu.USUAL : Math.clamp(told, NetworkMtu.LEAST, NetworkMtu.USUAL);
   }
 
-  /** What the node lacks to be connected to the others; empty if it lacks nothing. */
+  /** Returns why the node cannot join overlay networks; empty if it can. */
   public Optional<String> apart() {
     Map<String, String> labels = engine == null ? null : engine.labels();
     return labels == null ? Optional.empty() : Optional.ofNullable(labels.get(APART));
   }
 
-  /** The description of a node that tells no routes. */
+  /** Creates a description without routes, CSI drivers or MTU. */
   public NodeDescription(
       @Nullable String hostname,
       @Nullable Platform platform,
@@ -90,7 +87,7 @@ public record NodeDescription(
         null);
   }
 
-  /** The description of a node with one address. */
+  /** Creates a description that also has no data path address, tunnel key or release. */
   public NodeDescription(
       @Nullable String hostname,
       @Nullable Platform platform,
@@ -100,7 +97,6 @@ public record NodeDescription(
     this(hostname, platform, resources, engine, tlsInfo, null, null, null);
   }
 
-  /** The same description with another release. */
   public NodeDescription withRelease(@Nullable Release other) {
     return new NodeDescription(
         hostname,
@@ -116,7 +112,6 @@ public record NodeDescription(
         dataPathMtu);
   }
 
-  /** The same description with other routes. */
   public NodeDescription withRoutes(List<HostRoute> others) {
     return new NodeDescription(
         hostname,
@@ -132,7 +127,6 @@ public record NodeDescription(
         dataPathMtu);
   }
 
-  /** The same description with other drivers of cluster volumes. */
   public NodeDescription withDrivers(List<CsiInfo> others) {
     return new NodeDescription(
         hostname,
@@ -148,7 +142,6 @@ public record NodeDescription(
         dataPathMtu);
   }
 
-  /** Whether an earlier description differs from this one in its routes, and in nothing else. */
   public boolean onlyReroutes(@Nullable NodeDescription earlier) {
     return earlier != null && !routes.equals(earlier.routes) && equals(earlier.withRoutes(routes));
   }

@@ -5,7 +5,7 @@ import java.util.Arrays;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** The role of a node: in its spec the desired one, in its certificate the granted one. */
+/** The role of a node. Its spec holds the desired role, and its certificate the current one. */
 public enum NodeRole implements ApiString {
   /** Only runs tasks. */
   WORKER("worker"),

@@ -13,12 +13,10 @@ public record NodeSpec(
     @JsonInclude @Nullable Map<String, String> labels,
     @JsonInclude @Nullable String role,
     @JsonInclude @Nullable String availability) {
-  /** Copies its collections. */
   public NodeSpec {
     labels = Immutable.sortedOrEmpty(labels);
   }
 
-  /** Returns this spec with another role. */
   public NodeSpec withRole(NodeRole next) {
     return new NodeSpec(name, labels, next.toString(), availability);
   }

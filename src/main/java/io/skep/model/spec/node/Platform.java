@@ -7,7 +7,7 @@ import org.jspecify.annotations.Nullable;
 /** Processor architecture and operating system. */
 @DockerJson
 public record Platform(@Nullable String architecture, @JsonProperty("OS") @Nullable String os) {
-  /** Whether an image for this platform suits a node with that one. An absent part suits all. */
+  /** Whether an image for this platform can run on the node. An unset field matches any value. */
   public boolean suits(Platform node) {
     return suits(usual(architecture), usual(node.architecture))
         && suits(orEmpty(os), orEmpty(node.os));
@@ -18,14 +18,14 @@ public record Platform(@Nullable String architecture, @JsonProperty("OS") @Nulla
   }
 
   /**
-   * Returns what a spec asks for if its image has this platform. Nodes report armv7l and the like,
-   * and run 32-bit images on 64 bits, so these architectures are left open.
+   * Returns the placement constraint for an image of this platform. The architectures arm and 386
+   * are left out, because nodes report names such as armv7l, and 64-bit nodes run 32-bit images.
    */
   public Platform asConstraint() {
     return orEmpty(architecture).matches("|arm|386") ? new Platform(null, os) : this;
   }
 
-  /** Returns it as in {@code linux/amd64}. */
+  /** Returns the platform in the form {@code linux/amd64}. */
   public String words() {
     return orEmpty(os) + "/" + usual(architecture);
   }

@@ -6,9 +6,9 @@ import io.skep.model.json.ApiString;
 public enum Reachability implements ApiString {
   /** Not known: a follower only knows about itself and the leader. */
   UNKNOWN("unknown"),
-  /** It has responded recently. */
+  /** The manager has responded recently. */
   REACHABLE("reachable"),
-  /** It has not responded for several election timeouts. */
+  /** The manager has not responded for several election timeouts. */
   UNREACHABLE("unreachable");
 
   private final String text;

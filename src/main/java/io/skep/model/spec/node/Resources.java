@@ -7,13 +7,12 @@ import io.skep.model.json.OmitZero;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Amounts of resources: CPUs in 1e-9, memory in bytes, and generic resources. */
+/** Amounts of resources: billionths of a CPU, bytes of memory, and generic resources. */
 @DockerJson
 public record Resources(
     @JsonProperty("NanoCPUs") @OmitZero long nanoCpus,
     @OmitZero long memoryBytes,
     @Nullable List<GenericResource> genericResources) {
-  /** Copies its collections. */
   public Resources {
     genericResources = Immutable.list(genericResources);
   }

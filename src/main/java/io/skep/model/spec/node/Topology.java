@@ -5,20 +5,19 @@ import io.skep.model.json.DockerJson;
 import java.util.Map;
 import java.util.stream.Collectors;
 
-/** A place in a storage system, such as a zone, in the driver's own terms. */
+/** A CSI topology: a location in a storage system, such as a zone, as key-value segments. */
 @DockerJson
 public record Topology(Map<String, String> segments) {
-  /** Copies the map, and takes an absent one as empty. */
   public Topology {
     segments = Immutable.sortedOrEmpty(segments);
   }
 
-  /** Whether a node in that place is also in this one. */
+  /** Whether the given location lies within this one, that is, has all of its segments. */
   public boolean contains(Topology place) {
     return place.segments.entrySet().containsAll(segments.entrySet());
   }
 
-  /** Returns it as on the command line. */
+  /** Returns the segments as on the command line: {@code key=value,key=value}. */
   public String words() {
     return segments.entrySet().stream()
         .map(each -> each.getKey() + "=" + each.getValue())

@@ -15,7 +15,6 @@ public record CaConfig(
     @JsonProperty("SigningCACert") @Nullable String signingCaCert,
     @JsonProperty("SigningCAKey") @Nullable String signingCaKey,
     @OmitZero long forceRotate) {
-  /** Copies its collections. */
   public CaConfig {
     externalCas = Immutable.list(externalCas);
   }

@@ -19,7 +19,6 @@ public record ExternalCa(
     @JsonProperty("URL") @JsonInclude @Nullable String url,
     @Nullable Map<String, String> options,
     @JsonProperty("CACert") @JsonInclude @Nullable String caCert) {
-  /** Copies its collections. */
   public ExternalCa {
     options = Immutable.sorted(options);
   }

@@ -19,12 +19,10 @@ public record SwarmSpec(
     @JsonProperty("CAConfig") @Nullable CaConfig caConfig,
     @Nullable TaskDefaults taskDefaults,
     @Nullable EncryptionConfig encryptionConfig) {
-  /** Copies its collections. */
   public SwarmSpec {
     labels = Immutable.sortedOrEmpty(labels);
   }
 
-  /** Returns the same settings for managers whose keys are not locked. */
   public SwarmSpec withoutAutoLock() {
     return new SwarmSpec(
         name,
@@ -37,14 +35,14 @@ public record SwarmSpec(
         new EncryptionConfig(false));
   }
 
-  /** The validity of node certificates; 90 days if the spec names none. */
+  /** The validity period of node certificates; 90 days by default. */
   public Duration certificateLife() {
     return caConfig == null || caConfig.nodeCertExpiry() == 0
         ? Duration.ofDays(90)
         : Duration.ofNanos(caConfig.nodeCertExpiry());
   }
 
-  /** Whether it turns autolock on. */
+  /** Whether autolock is on, so that managers need the unlock key after a restart. */
   public boolean locksManagers() {
     return encryptionConfig != null && encryptionConfig.autoLockManagers();
   }

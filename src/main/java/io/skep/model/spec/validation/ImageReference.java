@@ -21,7 +21,6 @@ final class ImageReference {
 
   private ImageReference() {}
 
-  /** Whether the text is a valid image name. */
   static boolean isValid(String text) {
     if (text.length() > LONGEST || IDENTIFIER.matcher(text).matches()) {
       return false;

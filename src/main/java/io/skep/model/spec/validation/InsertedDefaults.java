@@ -6,13 +6,13 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Takes out what {@code docker service inspect} adds to a spec. These defaults would count as a
- * change, and a job may not even have the update config that it is shown with.
+ * Removes the defaults that {@code docker service inspect} inserts into a spec, when a client sends
+ * that spec back. They would count as a change, and a job would be rejected for its update config.
  */
 public final class InsertedDefaults {
   private InsertedDefaults() {}
 
-  /** Returns a spec in which each part that is still as it was shown is as it is stored. */
+  /** Returns the sent spec, with the stored value for each part that the client did not change. */
   public static ServiceSpec removed(ServiceSpec sent, ServiceSpec stored) {
     ServiceSpec shown = ServiceSpecs.withDefaults(StrictFields.shown(stored));
     return new ServiceSpec(

@@ -31,12 +31,12 @@ public final class NetworkSpecs {
 
   private NetworkSpecs() {}
 
-  /** Whether a driver is part of every engine, and no plugin. */
+  /** Whether a network driver is built into the Docker engine rather than a plugin. */
   public static boolean isBuiltIn(String driver) {
     return DRIVERS.contains(driver);
   }
 
-  /** Returns the first fault in the spec of a new network. */
+  /** Returns the first validation error in the spec of a new network. */
   public static Optional<SpecFault> invalid(NetworkSpec spec) {
     String name = spec.name() == null ? "" : spec.name();
     String driver = spec.driver() == null ? "" : spec.driver();
@@ -150,7 +150,7 @@ public final class NetworkSpecs {
                             .formatted(SpecFaults.quoted(address))));
   }
 
-  /** The kernel would send no packet of such a subnet to another container. */
+  /** Rejects loopback and multicast subnets, whose packets would not reach other containers. */
   private static Stream<SpecFault> unusable(NetworkSpec.IpamPool pool) {
     String subnet = SpecFaults.orEmpty(pool.subnet());
     InetAddress first = InetAddress.ofLiteral(subnet.substring(0, subnet.indexOf('/')));
@@ -162,7 +162,7 @@ public final class NetworkSpecs {
         .stream();
   }
 
-  /** Whether a valid block contains a valid address, of either IP version. */
+  /** Whether a valid CIDR block contains a valid address, for IPv4 or IPv6. */
   private static boolean contains(String block, String address) {
     int slash = block.indexOf('/');
     byte[] first = InetAddress.ofLiteral(block.substring(0, slash)).getAddress();

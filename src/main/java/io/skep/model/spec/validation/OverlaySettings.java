@@ -8,10 +8,10 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a new swarm fixes for all of its overlay networks, with Swarm's defaults and checks.
+ * The overlay network settings chosen at {@code swarm init}, with Swarm's defaults and checks.
  *
- * @param pools from which subnets are cut; null if the client has given only their size
- * @param subnetSize the length of their prefix
+ * @param pools the address pools that subnets are allocated from; null if only a size was given
+ * @param subnetSize the prefix length of the allocated subnets
  */
 public record OverlaySettings(long dataPathPort, @Nullable List<String> pools, int subnetSize) {
   private static final int DATA_PATH_PORT = 4789;
@@ -20,7 +20,7 @@ public record OverlaySettings(long dataPathPort, @Nullable List<String> pools, i
   private static final int SUBNET_SIZE = 24;
   private static final int LARGEST_SUBNET_SIZE = 29;
 
-  /** Returns the first fault in the settings as a client has sent them, with 0 for a default. */
+  /** Returns the first error in the settings that a client sent, where 0 means the default. */
   public static Optional<SpecFault> fault(long port, @Nullable List<String> pools, long size) {
     if (port != 0 && (port < LEAST_DATA_PATH_PORT || port > LARGEST_DATA_PATH_PORT)) {
       return fault("Datapath port number is not in valid range (1024-49151) : " + port);
@@ -34,7 +34,7 @@ public record OverlaySettings(long dataPathPort, @Nullable List<String> pools, i
         : pools.stream().flatMap(pool -> poolFault(pool, bits).stream()).findFirst();
   }
 
-  /** Fills in the defaults; that for the pools only if their size is left out too. */
+  /** Fills in the defaults. The default pool applies only if the subnet size is unset too. */
   public static OverlaySettings of(long port, @Nullable List<String> pools, long size) {
     boolean none = pools == null || pools.isEmpty();
     return new OverlaySettings(

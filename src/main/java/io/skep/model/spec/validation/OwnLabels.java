@@ -33,8 +33,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds labels of a service that are meant for Skep but do not do what their author expects. Most
- * only cause warnings, since Docker accepts any label.
+ * Finds {@code io.skep.*} labels on a service that are misspelled, misplaced or have a suspicious
+ * value. Most only cause warnings, because Docker accepts any label.
  */
 public final class OwnLabels {
   private static final String APPROVAL = "io.skep.approval";
@@ -57,7 +57,7 @@ public final class OwnLabels {
               ONLY_ON_CONTAINERS.stream())
           .toList();
 
-  /** All that have a meaning on a service or its containers. */
+  /** All labels that Skep interprets on a service or its containers. */
   static final List<String> KNOWN =
       Stream.concat(
               ALSO_ON_CONTAINERS.stream(),
@@ -96,7 +96,6 @@ public final class OwnLabels {
 
   private OwnLabels() {}
 
-  /** Returns the warnings. */
   public static List<String> warnings(ServiceSpec spec) {
     List<String> warnings = new ArrayList<>();
     Map<String, String> ofService = Immutable.sortedOrEmpty(spec.labels());
@@ -115,8 +114,9 @@ public final class OwnLabels {
   }
 
   /**
-   * Refuses an unknown option of autoscaling or of a schedule, which would run with the option's
-   * default. One that the service has already stays, as an earlier release may have accepted it.
+   * Returns the first label error that rejects the spec, such as an unknown autoscaling or schedule
+   * option, which would silently run with a default. A label that the service already has is not
+   * rejected, because an earlier release may have accepted it.
    */
   static Optional<SpecFault> fault(@Nullable ServiceSpec before, ServiceSpec spec) {
     return Immutable.sortedOrEmpty(spec.labels()).keySet().stream()

@@ -8,7 +8,7 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/** Validates the specs of secrets and configs like Swarm. */
+/** Validates the specs of secrets and configs ("payloads") as Docker Swarm does. */
 public final class PayloadSpecs {
   private static final int LONGEST_NAME = 64;
   private static final Pattern NAME =
@@ -22,7 +22,7 @@ public final class PayloadSpecs {
 
   private PayloadSpecs() {}
 
-  /** Returns the first fault in the spec of a new secret with a payload of this size in bytes. */
+  /** Returns the first error in the spec of a new secret whose data has this size in bytes. */
   public static Optional<SpecFault> secret(PayloadSpec spec, int size) {
     return SpecFaults.first(
         () -> name(spec.name()),
@@ -31,7 +31,7 @@ public final class PayloadSpecs {
             spec.hasDriver() && size == 0 ? Optional.empty() : size("secret", size, SECRET_LIMIT));
   }
 
-  /** Returns the first fault in the spec of a new config with a payload of this size in bytes. */
+  /** Returns the first error in the spec of a new config whose data has this size in bytes. */
   public static Optional<SpecFault> config(PayloadSpec spec, int size) {
     return SpecFaults.first(() -> name(spec.name()), () -> size("config", size, CONFIG_LIMIT));
   }

@@ -15,8 +15,8 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Checks the secrets and configs that a container refers to: references must be complete, and their
- * files must differ.
+ * Checks a container's references to secrets and configs: each must be complete, and no two secrets
+ * or two configs may have the same target file.
  */
 final class ReferenceChecks {
   private ReferenceChecks() {}

@@ -48,7 +48,7 @@ final class ResourceChecks {
                 "invalid memory value " + memory + ": Must be at least 4MiB"));
   }
 
-  /** Formats an amount in 1e-9 like Go's {@code %g}. */
+  /** Formats a number of nano-CPUs as CPUs, like Go's {@code %g}. */
   private static String general(long nanos) {
     BigDecimal value = BigDecimal.valueOf(nanos, 9).stripTrailingZeros();
     int exponent = value.precision() - value.scale() - 1;

@@ -28,8 +28,8 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds the faults in a service spec that Swarm's managers report, in their order and with their
- * messages. In addition it checks the rollback config and generic resources.
+ * Validates a service spec as Docker Swarm's managers do, in the same order and with the same
+ * messages. Also checks the rollback config, generic resources and Skep's own labels.
  */
 final class ServiceChecks {
   private static final Pattern NAME = Pattern.compile("[a-zA-Z0-9](?:[a-zA-Z0-9_-]*[a-zA-Z0-9])?");

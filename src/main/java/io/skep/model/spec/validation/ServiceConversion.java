@@ -28,8 +28,8 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds the faults in a service spec that the Docker engine reports itself, before it sends the
- * spec to a manager.
+ * Finds the errors in a service spec that the Docker engine reports while it converts the spec to
+ * SwarmKit's format, before it sends the spec to a manager.
  */
 final class ServiceConversion {
   private static final String MISMATCHED = "mismatched Runtime and *Spec fields";
@@ -196,7 +196,7 @@ final class ServiceConversion {
     return mode == null ? 0 : 1;
   }
 
-  /** Whether the text is none of these; an empty one stands for the default. */
+  /** Whether the text is not a known value. An empty text means the default and is accepted. */
   private static boolean isOther(String text, Set<String> known) {
     return !text.isEmpty() && !known.contains(text);
   }

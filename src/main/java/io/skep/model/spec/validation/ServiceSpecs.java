@@ -32,8 +32,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Handles service specs like Swarm: validates them, fills in what Swarm stores, and shows them with
- * defaults.
+ * Handles service specs as Docker Swarm does: validates them, normalizes them for storage, and
+ * inserts defaults for display.
  */
 public final class ServiceSpecs {
   private static final Set<String> ISOLATIONS = Set.of("default", "process", "hyperv");
@@ -42,14 +42,15 @@ public final class ServiceSpecs {
 
   private ServiceSpecs() {}
 
-  /** Returns the first fault of a spec as the client sent it. */
+  /** Returns the first error that the Docker engine would find in a spec as the client sent it. */
   public static Optional<SpecFault> unreadable(ServiceSpec spec) {
     return ServiceConversion.check(spec);
   }
 
   /**
-   * Returns the first fault of a {@link #stored} spec that replaces another. A schedule that stays
-   * is not checked again, as an earlier release may have accepted it.
+   * Returns the first error in a {@link #stored} spec that replaces {@code before} (null for a new
+   * service). An unchanged schedule is not checked again, as an earlier release may have accepted
+   * it.
    */
   public static Optional<SpecFault> invalid(@Nullable ServiceSpec before, ServiceSpec spec) {
     boolean stays = before != null && Schedule.isSame(before, spec);
@@ -60,8 +61,8 @@ public final class ServiceSpecs {
   }
 
   /**
-   * Returns the spec for a command: the stored one, but without the default for the replicas if the
-   * client has left them to the autoscaler.
+   * Returns the spec to put in a create or update command: the normalized spec, but with the
+   * replica count unset if the service is autoscaled and the client sent no count.
    */
   public static ServiceSpec asked(ServiceSpec sent, ServiceSpec stored) {
     ServiceMode mode = sent.mode();
@@ -73,8 +74,8 @@ public final class ServiceSpecs {
   }
 
   /**
-   * Whether a client has read this spec from the swarm before it sent it. Only such a spec names
-   * the runtime, which {@link #stored} fills in: a stack file cannot.
+   * Whether the client read this spec from the swarm before sending it. Only such a spec names the
+   * runtime, because {@link #stored} fills it in and a stack file cannot set it.
    */
   public static boolean wasRead(ServiceSpec sent) {
     TaskSpec task = sent.taskTemplate();

@@ -16,18 +16,18 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The texts in a service that Docker's clients parse while they read a list: name servers, and the
- * seccomp profile. One that they cannot parse would break the lists of all services and tasks.
+ * Guards the service fields that Docker clients parse strictly: name servers and the seccomp
+ * profile. A single unparsable value would make the client fail to list all services and tasks.
  *
- * <p>New ones are refused. Those that earlier releases have stored stay in force, but are shown in
- * a form that clients can read.
+ * <p>New invalid values are rejected. Values stored by earlier releases stay in effect, but are
+ * displayed in a form that clients can parse.
  */
 public final class StrictFields {
   private static final int LONGEST_QUOTE = 60;
 
   private StrictFields() {}
 
-  /** Returns the first fault of a spec, apart from those that it takes over from the one before. */
+  /** Returns the first invalid value in the spec that the previous spec did not already have. */
   static Optional<SpecFault> fault(@Nullable ServiceSpec before, ServiceSpec spec) {
     ContainerSpec old = container(before);
     ContainerSpec next = container(spec);
@@ -49,12 +49,11 @@ public final class StrictFields {
         "invalid %s %s (expected: %s)".formatted(field, SpecFaults.quoted(quote), expected));
   }
 
-  /** Returns a stored spec as the Docker API shows it. */
+  /** Returns a stored spec as the Docker API displays it. */
   public static ServiceSpec shown(ServiceSpec stored) {
     return stored.withContainer(StrictFields::shown);
   }
 
-  /** The same for a task. */
   public static TaskSpec shown(TaskSpec stored) {
     return stored.withContainer(StrictFields::shown);
   }
@@ -64,8 +63,8 @@ public final class StrictFields {
   }
 
   /**
-   * Puts the stored values back into a spec that has them as they were shown, so that a client that
-   * changes something else, such as the replicas, does not change these too.
+   * Restores the stored values where the client sent back the displayed ones, so that an update of
+   * something else, such as the replicas, does not change these fields too.
    */
   public static ServiceSpec restored(ServiceSpec sent, ServiceSpec stored) {
     ContainerSpec old = container(stored);
@@ -79,9 +78,7 @@ public final class StrictFields {
         });
   }
 
-  /**
-   * Returns a name server as Docker Engine 29 shows it: one that is no address as an empty text.
-   */
+  /** Returns a name server as Docker Engine 29 displays it: empty if it is not an IP address. */
   public static String shownServer(String server) {
     return StrictAddresses.isScopedAddress(server) ? server : "";
   }
@@ -90,7 +87,7 @@ public final class StrictFields {
     return nameservers(stored).stream().map(StrictFields::shownServer).toList();
   }
 
-  /** The profile is encoded anew, as a client in Go sends it back. */
+  /** Re-encodes the profile the way a Go client would send it back; drops it if not base64. */
   private static @Nullable SeccompOptions shownSeccomp(@Nullable ContainerSpec stored) {
     SeccompOptions seccomp = seccomp(stored);
     if (seccomp == null || SpecFaults.isEmpty(seccomp.profile())) {
@@ -104,7 +101,7 @@ public final class StrictFields {
     }
   }
 
-  /** Go needs the padding, which Java's decoder does not. */
+  /** Also requires the padding, because Go's decoder does and Java's does not. */
   private static boolean isBase64(SeccompOptions seccomp) {
     try {
       var _ = seccomp.decodedProfile();

@@ -16,7 +16,7 @@ import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** Handles specs of the swarm like Swarm. */
+/** Validates the swarm's own spec and fills in its defaults, as Docker Swarm does. */
 public final class SwarmSpecs {
   private static final String NAME = "default";
   private static final long HISTORY = 5;
@@ -91,8 +91,8 @@ public final class SwarmSpecs {
   }
 
   /**
-   * Removes the signing key, as specs are stored and shown. Its certificate is removed too: a
-   * client that sent back only the certificate would request a root without a key.
+   * Removes the signing key, because specs are stored and displayed. Also removes its certificate,
+   * because a client that sent back only the certificate would request a root without a key.
    */
   private static CaConfig withoutKey(@Nullable CaConfig sent) {
     return sent == null
@@ -106,7 +106,7 @@ public final class SwarmSpecs {
         : ca.externalCas().stream().map(ExternalCa::kept).toList();
   }
 
-  /** Returns the first fault that the Docker engine finds itself, before it asks a manager. */
+  /** Returns the first error that the Docker engine finds before it calls a manager. */
   public static Optional<SpecFault> unreadable(@Nullable SwarmSpec spec) {
     String name = spec == null ? null : spec.name();
     return SpecFaults.first(
@@ -128,7 +128,7 @@ public final class SwarmSpecs {
                         "invalid protocol: " + SpecFaults.quoted(each.protocol())));
   }
 
-  /** Returns the first fault that Swarm's managers report. */
+  /** Returns the first error that Swarm's managers report. */
   public static Optional<SpecFault> invalid(SwarmSpec spec) {
     CaConfig ca = spec.caConfig();
     long expiry = ca == null ? 0 : ca.nodeCertExpiry();

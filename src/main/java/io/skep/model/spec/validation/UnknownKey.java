@@ -12,13 +12,13 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A key in the JSON of a spec that the API ignores, as Docker's does.
+ * A key in the JSON of a spec that the API does not know and ignores, as Docker's API does.
  *
  * @param path such as {@code Mode.Replicated.Replica}
- * @param meant the known key at that place that is spelled almost the same; null if there is none
+ * @param meant a known key at the same level with almost the same spelling; null if there is none
  */
 public record UnknownKey(String path, @Nullable String meant) {
-  /** Returns those of a service's spec, in the order of the text. */
+  /** Returns the unknown keys in a service spec, in document order. */
   public static List<UnknownKey> inService(JsonNode spec) {
     List<UnknownKey> found = new ArrayList<>();
     collect(spec, PlainJson.MAPPER.constructType(ServiceSpec.class), "", found);
@@ -45,7 +45,7 @@ public record UnknownKey(String path, @Nullable String meant) {
     }
   }
 
-  /** The API ignores the case of keys. */
+  /** Returns the type's JSON fields by name, ignoring case as the API does. */
   private static Map<String, JavaType> fields(JavaType type) {
     Map<String, JavaType> fields = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
     PlainJson.MAPPER

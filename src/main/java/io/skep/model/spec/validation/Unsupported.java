@@ -10,15 +10,15 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** Finds what Swarm can run and Skep cannot, so that the client hears of it before a task fails. */
+/** Finds Windows-only settings in a service spec, to warn the client before a task fails. */
 public final class Unsupported {
   private static final String WINDOWS = " needs a Windows node, and Skep runs only on Linux";
 
   private Unsupported() {}
 
   /**
-   * Returns warnings for a spec that is accepted. Stacks for mixed swarms have services for
-   * Windows, which must not keep the others from being deployed.
+   * Returns a warning per setting. These are not errors, because a stack for a mixed Linux and
+   * Windows swarm must still be able to deploy its Linux services.
    */
   public static List<String> warnings(ServiceSpec spec) {
     List<String> warnings = new ArrayList<>();
