@@ -4,9 +4,9 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Something that a request would do.
+ * The unit of authorization: a verb on an object, such as updating a service.
  *
- * @param labels those of the object; null if it may be any object of its kind
+ * @param labels the object's labels; null if it may be any object of its kind
  */
 public record Action(Verb verb, Kind kind, @Nullable Map<String, String> labels) {
   /** An action on any object of a kind. */

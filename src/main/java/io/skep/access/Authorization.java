@@ -4,11 +4,11 @@ import io.skep.access.Caller.Role;
 import java.util.Optional;
 
 /**
- * Decides which nodes may do what.
+ * Decides whether a caller's role may use an HTTP route.
  *
- * <p>Every HTTP request of a node passes through {@link #check} before anything else is done for
- * it. Those of clients are judged by their {@link Rights}, on the manager that they are connected
- * to. Who a caller is, is decided before, by the port that authenticates it.
+ * <p>Every HTTP request from a node passes {@link #check} first, after the receiving port has
+ * authenticated the caller. Requests from clients are authorized by their {@link Rights}, on the
+ * manager that they are connected to.
  */
 public final class Authorization {
   private Authorization() {}

@@ -9,21 +9,19 @@ import io.skep.model.Principal;
  * @param role its role in the swarm now, which may be lower than the one in its certificate
  */
 public record Caller(Principal principal, Role role) {
-  /** What a caller is to the swarm. */
+  /** The caller's relation to the swarm. */
   public enum Role {
-    /** It has presented no certificate. */
+    /** Presented no certificate. */
     UNAUTHENTICATED,
-    /** It has a certificate, but the swarm has removed the node or does not know it. */
+    /** Has a certificate, but its node was removed from the swarm or is unknown. */
     STRANGER,
-    /** A worker. */
     WORKER,
-    /** A manager. */
     MANAGER,
     /** A client of the Docker API. */
     CLIENT
   }
 
-  /** Returns a client of the Docker API, or a manager that sends a request of its own to it. */
+  /** Returns a caller of the Docker API: a client, or a manager that sends its own request. */
   public static Caller ofApi(Principal principal) {
     return new Caller(principal, principal.isClient() ? Role.CLIENT : Role.MANAGER);
   }

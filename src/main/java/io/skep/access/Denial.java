@@ -1,10 +1,6 @@
 package io.skep.access;
 
-/**
- * The reason why a request is refused, in SwarmKit's words where it has words.
- *
- * @param status the HTTP status
- */
+/** The HTTP status and message that refuse a request. Uses SwarmKit's message if there is one. */
 public record Denial(int status, String message) {
   public static final Denial NO_CERTIFICATE =
       new Denial(

@@ -24,10 +24,10 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tells which specs reach beyond their container, so that whoever controls one controls a host.
+ * Detects specs that reach outside their container, and so give control of the host.
  *
- * <p>{@code privileged-fields.txt} among the tests' resources has a verdict for every field of a
- * spec. The build fails for a field without one, and for one that is judged otherwise here.
+ * <p>The test resource {@code privileged-fields.txt} classifies every spec field. The build fails
+ * if a field is missing there, or if this class disagrees with it.
  */
 final class HostAccess {
   private static final Set<String> CONFINED_MOUNTS =
@@ -39,18 +39,18 @@ final class HostAccess {
   /** A path, or the address of a Unix socket. */
   private static final Pattern PLACE_ON_HOST = Pattern.compile("(?is)\\s*(/|unix\\w*:|file:).*");
 
-  /** The options of log drivers that say where the output goes. */
+  /** The options of log drivers that name the destination of the output. */
   private static final Pattern TARGET_OPTION =
       Pattern.compile(".*(address|url|endpoint|path|file|dir)");
 
   private HostAccess() {}
 
-  /** Whether those who define such a task get at its host. */
+  /** Whether defining a task with this spec gives access to its host. */
   static boolean isGivenBy(TaskSpec task, List<NetworkSpec> networks) {
     return isGivenInside(task, networks) || usesFilesOfHost(task.logDriver());
   }
 
-  /** Whether those who enter the container of such a task get at its host. */
+  /** Whether entering the task's container, as with exec, gives access to its host. */
   static boolean isGivenInside(TaskSpec task, List<NetworkSpec> networks) {
     return task.pluginSpec() != null
         || task.networkAttachmentSpec() != null
@@ -61,14 +61,14 @@ final class HostAccess {
         || networks.stream().anyMatch(network -> "host".equals(network.driver()));
   }
 
-  /** All networks but plain overlays concern the interfaces or ports of hosts. */
+  /** Whether the network affects host interfaces or ports, as all but plain overlays do. */
   static boolean isGivenBy(NetworkSpec network) {
     return !network.spans() || network.ingress() || network.predefined();
   }
 
   /**
-   * The driver acts on options and flags as root, and they can name any share that it reaches. A
-   * block volume is a device of the host.
+   * Whether the volume has driver options or mount flags, which the driver applies as root and
+   * which can name any share it reaches, or is a block volume, which is a host device.
    */
   static boolean isGivenBy(VolumeSpec volume) {
     AccessMode.MountVolume mount = volume.mode().mountVolume();
@@ -83,7 +83,7 @@ final class HostAccess {
         || (container.privileges() != null && loosens(container.privileges()));
   }
 
-  /** The options of a volume's driver can name any directory or device of the host. */
+  /** Whether the mount can expose the host. Driver options can name any directory or device. */
   private static boolean isOfHost(Mount mount) {
     VolumeOptions volume = mount.volumeOptions();
     return !CONFINED_MOUNTS.contains(Objects.requireNonNullElse(mount.type(), "bind"))
@@ -100,8 +100,8 @@ final class HostAccess {
   }
 
   /**
-   * The engine runs a log driver as root on the host: it writes the container's output to any
-   * socket there, and signs in with any key.
+   * Whether a log option names a host file or socket. The engine runs log drivers as root, so they
+   * can write the container's output to any socket and authenticate with any key file.
    */
   private static boolean usesFilesOfHost(@Nullable LogDriver driver) {
     return options(driver).entrySet().stream()

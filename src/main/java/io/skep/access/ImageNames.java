@@ -6,15 +6,18 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** The right to have an image sent that lies on a node, which goes by its name without the tag. */
+/**
+ * Authorizes the use of images that are stored on a node instead of in a registry, and are sent
+ * between nodes. Rules match such an image by its repository: its name without the tag.
+ */
 public final class ImageNames {
   private ImageNames() {}
 
   /**
-   * Returns what it takes to give a service a build of this repository. One that has a build of it
-   * already may have any other, so that its team can roll it back.
+   * Returns the actions needed to give a service an image of this repository. None are needed if
+   * the service already uses the repository, so that its team can roll it back.
    *
-   * @param old null for a new service
+   * @param old the service's current spec; null for a new service
    */
   public static List<Action> toUse(String repository, @Nullable ServiceSpec old) {
     return old != null

@@ -2,7 +2,7 @@ package io.skep.access;
 
 import java.util.Locale;
 
-/** What a request is about. */
+/** The kind of object that an access rule or a request applies to. */
 public enum Kind {
   /** A service with its tasks and their containers. */
   SERVICE,
@@ -12,9 +12,9 @@ public enum Kind {
   CONFIG,
   /** The swarm's settings, metrics, tokens and keys. */
   SWARM,
-  /** The events and past states of all objects, and subscriptions to them. */
+  /** The events and past states of all objects, and subscriptions to those events. */
   HISTORY,
-  /** The policy. */
+  /** The access policy. */
   ACCESS,
   /** A volume of the swarm, which a CSI driver provides. */
   CLUSTER_VOLUME,
@@ -22,7 +22,7 @@ public enum Kind {
   CONTAINER,
   IMAGE,
   VOLUME,
-  /** All else of the manager's engine and daemon. */
+  /** Everything else on the manager's engine and daemon. */
   HOST;
 
   /** Whether such objects belong to the swarm, not to one host. */

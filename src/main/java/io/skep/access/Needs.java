@@ -21,21 +21,20 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The actions that a request needs because of what its spec says. They come on top of its own verb,
- * such as {@code update}, on the object.
+ * Computes the extra actions that a client must be allowed because of a spec's content, such as
+ * using a secret. They come on top of the request's own verb, such as {@code update}.
  */
 public final class Needs {
-  /** With a join token, anybody can add a manager. */
+  /** Privileged, because anybody with a join token can add a manager. */
   public static final Action TO_SEE_JOIN_TOKENS = new Action(Verb.PRIVILEGED, Kind.SWARM);
 
   private Needs() {}
 
   /**
-   * Returns what it takes to give a service this spec. Scaling takes nothing, whatever the service
-   * has already.
+   * Returns the actions needed to give a service this spec. Scaling alone needs none.
    *
-   * @param old null for a new service
-   * @param spec in its stored form
+   * @param old the current spec; null for a new service
+   * @param spec the new spec, in its stored form
    */
   public static List<Action> toDeploy(
       @Nullable ServiceSpec old, ServiceSpec spec, References references) {
@@ -73,8 +72,8 @@ public final class Needs {
   }
 
   /**
-   * Returns what it takes to let a new spec keep stored credentials: with an image of another
-   * registry, that one would get them.
+   * Returns the actions needed to keep stored registry credentials. That is privileged if the new
+   * image is from another registry, which would receive the credentials.
    *
    * @param owners the specs for whose registries the credentials were given
    */
@@ -87,11 +86,11 @@ public final class Needs {
   }
 
   /**
-   * Returns what it takes to enter the container of a task.
+   * Returns the actions needed to enter a task's container, as with exec.
    *
-   * @param service null if it is removed
-   * @param labels those by which the task is judged
-   * @param extended whether the command is to get all capabilities
+   * @param service null if the service was removed
+   * @param labels the labels that rules are matched against
+   * @param extended whether the command gets all capabilities
    */
   public static List<Action> toEnter(
       @Nullable ServiceSpec service,
@@ -105,19 +104,19 @@ public final class Needs {
         labels);
   }
 
-  /** Returns what it takes to enter a container of no service, which may have any access. */
+  /** Entering a non-service container is privileged, because it may have any host access. */
   public static List<Action> toEnterPlainContainer() {
     return List.of(new Action(Verb.PRIVILEGED, Kind.CONTAINER));
   }
 
-  /** Returns what it takes to change a node: its role decides who has the keys of the swarm. */
+  /** Changing a node's role is privileged, because the role decides who has the swarm's keys. */
   public static List<Action> toChange(NodeSpec old, NodeSpec spec) {
     return privilegedIf(!Objects.equals(old.role(), spec.role()), Kind.NODE, null);
   }
 
   /**
-   * Returns what it takes to create a secret, or to change its labels. With a driver, its name and
-   * labels choose among all that the provider holds, whoever that belongs to.
+   * Returns the actions needed to create or relabel a secret. That is privileged if it has a
+   * driver, because its name and labels can then select any secret of the external provider.
    *
    * @param old null for a new secret
    */
@@ -130,15 +129,15 @@ public final class Needs {
         .toList();
   }
 
-  /** Returns what it takes to create or remove a network of the swarm. */
+  /** Returns the actions needed to create or remove a swarm network. */
   public static List<Action> toChange(NetworkSpec network) {
     return privilegedIf(HostAccess.isGivenBy(network), Kind.NETWORK, network.labels());
   }
 
   /**
-   * Returns what it takes to create or remove a network of the manager's own engine.
+   * Returns the actions needed to create or remove a network on the manager's own engine.
    *
-   * @param labels null if they are not known
+   * @param labels null if unknown
    */
   public static List<Action> toChangeLocalNetwork(@Nullable Map<String, String> labels) {
     return List.of(new Action(Verb.PRIVILEGED, Kind.NETWORK, labels));
@@ -157,7 +156,7 @@ public final class Needs {
         .toList();
   }
 
-  /** Returns the repositories of the pinned images that a task mounts. */
+  /** Returns the repositories of the images, pinned by ID, that a task mounts. */
   private static Stream<String> mountedImages(@Nullable TaskSpec task) {
     ContainerSpec container = task == null ? null : task.containerSpec();
     return all(container == null ? null : container.mounts())
@@ -172,7 +171,7 @@ public final class Needs {
         : Stream.empty();
   }
 
-  /** Clients before API 1.25 put the networks beside the template. */
+  /** Returns the task's networks. Clients before API 1.25 list them in the service spec. */
   private static List<NetworkSpec> networks(
       @Nullable ServiceSpec service, TaskSpec task, References references) {
     return Stream.concat(all(task.networks()), all(service == null ? null : service.networks()))

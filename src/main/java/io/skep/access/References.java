@@ -7,7 +7,10 @@ import io.skep.model.volume.ClusterMount;
 import io.skep.model.volume.VolumeSpec;
 import java.util.List;
 
-/** Finds the objects that a service refers to. A method for one throws unless exactly one fits. */
+/**
+ * Resolves the objects that a service spec refers to. The methods for a single object throw unless
+ * exactly one matches.
+ */
 public interface References {
   NetworkSpec network(String target);
 
@@ -15,12 +18,12 @@ public interface References {
 
   PayloadSpec config(String id);
 
-  /** Returns the cluster volumes that a mount can get now; there may be none yet. */
+  /** Returns the cluster volumes that currently match the mount; there may be none yet. */
   List<VolumeSpec> volumes(ClusterMount mount);
 
   /**
-   * Returns the kept anonymous volumes that a spec would get from an earlier service of its name,
-   * if the client has no right to that service.
+   * Returns the retained anonymous volumes that the spec would inherit from an earlier service of
+   * the same name, if the client has no rights to that service.
    */
   default List<String> foreignVolumes(ServiceSpec spec) {
     return List.of();

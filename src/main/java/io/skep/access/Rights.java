@@ -2,22 +2,22 @@ package io.skep.access;
 
 import java.util.List;
 
-/** What somebody may do. All that no rule allows is denied. */
+/** The permissions of a client. Whatever no rule allows is denied. */
 public record Rights(List<Rule> rules) {
-  /** Those of an admin. */
+  /** The rights of an administrator. */
   public static final Rights ALL = new Rights(List.of(Rule.parse("*:*")));
 
-  /** Whether a rule covers the action. */
+  /** Whether a rule allows the action on every object that it may concern. */
   public boolean allow(Action action) {
     return rules.stream().anyMatch(rule -> rule.covers(action));
   }
 
-  /** Whether these rights allow all that the others do. */
+  /** Whether these rights allow every action that {@code others} allow. */
   public boolean include(Rights others) {
     return others.rules.stream().flatMap(Rule::actions).allMatch(this::allow);
   }
 
-  /** Whether these rights let a client read all that the others do. */
+  /** Whether these rights allow every read that {@code others} allow. */
   public boolean readAllOf(Rights others) {
     return others.rules.stream()
         .flatMap(Rule::actions)
@@ -25,7 +25,7 @@ public record Rights(List<Rule> rules) {
         .allMatch(this::allow);
   }
 
-  /** Whether there may be an object with which the action is allowed. */
+  /** Whether the action is allowed on at least one possible object. */
   public boolean allowSome(Action action) {
     return rules.stream().anyMatch(rule -> rule.touches(action));
   }

@@ -12,15 +12,15 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * A set of actions, written as {@code VERBS:KINDS[:LABELS]}, such as {@code
- * read,update:service:team=a}. A star stands for all verbs or kinds. An object must have all the
- * labels. The name of a volume or an image may end with a star.
+ * An access rule: a set of actions, written as {@code VERBS:KINDS[:LABELS]}, such as {@code
+ * read,update:service:team=a}. {@code *} stands for all verbs or kinds. An object must have all the
+ * labels. The name of a volume or an image may end with the wildcard {@code *}.
  *
- * @param text as its author wrote it, which is also its stored and shown form
+ * @param text the rule as its author wrote it, which is also how it is stored and shown
  */
 public record Rule(
     @JsonValue String text, Set<Verb> verbs, Set<Kind> kinds, Map<String, String> labels) {
-  /** Parses a rule; throws {@link IllegalArgumentException} with what was expected. */
+  /** Parses a rule; throws {@link IllegalArgumentException} with the expected syntax. */
   public static Rule parse(String text) {
     String[] parts = text.split(":", 3);
     if (parts.length < 2) {
@@ -41,7 +41,7 @@ public record Rule(
         text, some("verb", parts[0], Verb.values()), some("kind", parts[1], Kind.values()), labels);
   }
 
-  /** Reads a stored rule. A replay must not fail, so one that does not parse covers nothing. */
+  /** Parses a stored rule. An invalid one matches nothing, because event replay must not fail. */
   @JsonCreator(mode = JsonCreator.Mode.DELEGATING)
   public static Rule stored(String text) {
     try {
@@ -69,12 +69,12 @@ public record Rule(
         .collect(Collectors.toUnmodifiableSet());
   }
 
-  /** Whether this rule is about all objects that the action may concern. */
+  /** Whether this rule applies to all objects that the action may concern. */
   public boolean covers(Action action) {
     return touches(action) && (action.labels() != null || labels.isEmpty());
   }
 
-  /** Whether this rule is about some object that the action may concern. */
+  /** Whether this rule applies to at least one object that the action may concern. */
   public boolean touches(Action action) {
     Map<String, String> given = action.labels();
     return verbs.contains(action.verb())
@@ -97,7 +97,7 @@ public record Rule(
             });
   }
 
-  /** Returns an action for each verb and kind, on an object that has just the rule's labels. */
+  /** Returns an action for each verb and kind, on an object with exactly the rule's labels. */
   Stream<Action> actions() {
     return verbs.stream()
         .sorted()

@@ -5,15 +5,15 @@ import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
 
-/** Says what a client lacks, in the terms of its own rules. */
+/** Describes the right that a client is missing, in terms of the client's own rules. */
 public final class Shortfall {
   private Shortfall() {}
 
   /**
-   * Returns words such as {@code create:service for the service web: it needs the label team=a}.
+   * Returns text like {@code create:service for the service web: it needs the label team=a}.
    *
-   * @param action one that the rights do not allow
-   * @param name that of its object; empty if it is not known
+   * @param action the denied action
+   * @param name the name of the action's object; empty if unknown
    */
   public static String of(Rights rights, Action action, String name) {
     String right = action.verb() + ":" + action.kind();
@@ -49,7 +49,7 @@ public final class Shortfall {
         : "";
   }
 
-  /** All of the rule's, as those that it lacks would tell which ones a foreign object has. */
+  /** Lists all of the rule's labels. Listing only missing ones would leak the object's labels. */
   private static String labels(Rule rule) {
     return rule.labels().entrySet().stream()
         .map(String::valueOf)

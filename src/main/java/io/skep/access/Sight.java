@@ -6,38 +6,39 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How much of the past a client may see: its own affairs, and what happened to objects while it
- * might read them.
+ * The part of the event history that a client may see: events that it owns, such as its refused
+ * requests, and events of objects that it had the right to read at the time.
+ *
+ * @param subject the client's identity
  */
 public record Sight(String subject, Rights rights) {
-  /** That of an admin. */
+  /** The visibility of an administrator. */
   public static final Sight ALL = new Sight("", Rights.ALL);
 
-  /** What it takes to see all events. */
+  /** The action that permits seeing all events. */
   public static final Action WHOLE_HISTORY = new Action(Verb.READ, Kind.HISTORY);
 
   private static final List<Kind> OBJECTS =
       List.of(Kind.SERVICE, Kind.NODE, Kind.NETWORK, Kind.SECRET, Kind.CONFIG, Kind.CLUSTER_VOLUME);
 
-  /** Whether nothing is hidden. */
   public boolean isWhole() {
     return rights.allow(WHOLE_HISTORY);
   }
 
-  /** Whether there may be an object whose history it includes. */
+  /** Whether the client may see the history of at least one possible object. */
   public boolean hasAnyObject() {
     return Stream.concat(OBJECTS.stream(), Stream.of(Kind.HISTORY))
         .anyMatch(kind -> rights.allowSome(new Action(Verb.READ, kind)));
   }
 
-  /** The one rule for all events and past states. */
+  /** Whether an event or past state with this topic is visible. All such checks end up here. */
   public boolean sees(Topic topic) {
     return subject.equals(topic.owner())
         || rights.allow(new Action(Verb.READ, topic.kind(), topic.labels()))
         || rights.allow(new Action(Verb.READ, Kind.HISTORY, topic.labels()));
   }
 
-  /** Whether it includes an object while that has these labels; null stands for none. */
+  /** Whether an object is visible while it has these labels; null means no labels. */
   public boolean reads(Kind kind, @Nullable Map<String, String> labels) {
     return sees(Topic.of(kind, labels == null ? Map.of() : labels));
   }

@@ -4,21 +4,21 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What an event is about, as far as that decides who may see it.
+ * The properties of an event that decide which clients may see it.
  *
- * @param labels those that the object had at the event; null if it has none, or they are unknown
- * @param owner the subject whose own affair it is, such as a refusal; null if it is nobody's
+ * @param labels the object's labels at the time of the event; null if none or unknown
+ * @param owner a client that may always see the event, such as its own refused request; or null
  */
 public record Topic(Kind kind, @Nullable Map<String, String> labels, @Nullable String owner) {
-  /** Only for those who may read the whole history. */
+  /** An event that is visible only to clients that may read the whole history. */
   public static final Topic ANYTHING = new Topic(Kind.HISTORY, null, null);
 
-  /** An object that had these labels. */
+  /** Returns the topic of an event about an object that had these labels. */
   public static Topic of(Kind kind, @Nullable Map<String, String> labels) {
     return new Topic(kind, labels, null);
   }
 
-  /** The affair of one subject. */
+  /** Returns the topic of an event that belongs to one client rather than to an object. */
   public static Topic ownedBy(String subject) {
     return new Topic(Kind.HISTORY, null, subject);
   }

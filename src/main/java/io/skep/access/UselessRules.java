@@ -5,23 +5,23 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
-/** Finds rules that can never match, so that nobody relies on one. */
+/** Detects access rules that can never match a request, so that nobody relies on one. */
 public final class UselessRules {
   private static final Set<Verb> CHANGES =
       EnumSet.of(Verb.CREATE, Verb.UPDATE, Verb.DELETE, Verb.USE, Verb.EXEC, Verb.PRIVILEGED);
 
   private UselessRules() {}
 
-  /** Returns why a rule of a role allows nothing; empty if it allows something. */
+  /** Returns why a role's rule allows nothing; empty if it allows something. */
   public static Optional<String> ofRole(Rule rule) {
     return rule.actions().anyMatch(action -> occurs(action, rule.labels()))
         ? Optional.empty()
         : flaw(rule, expected(rule));
   }
 
-  /** Returns why a rule protects nothing; empty if it protects something. */
+  /** Returns why a protection rule (which demands approval for changes) can never match, if so. */
   public static Optional<String> ofProtection(Rule rule) {
-    // A protection with labels also holds for requests whose objects are not known.
+    // Ignores the labels, because such a rule also applies to requests for unknown objects.
     return rule.actions()
             .anyMatch(
                 action ->
@@ -68,7 +68,7 @@ public final class UselessRules {
         };
   }
 
-  /** The verbs that requests need for objects of a kind. */
+  /** Returns the verbs that requests can need for objects of this kind. */
   private static Set<Verb> verbs(Kind kind) {
     return switch (kind) {
       case SERVICE -> allBut(Verb.USE);

@@ -2,7 +2,7 @@ package io.skep.access;
 
 import java.util.Locale;
 
-/** What a request does with an object. */
+/** The operation that a request performs on an object, as named in access rules. */
 public enum Verb {
   /** List and inspect. */
   READ,
@@ -15,9 +15,9 @@ public enum Verb {
   USE,
   /** Run a command in a container, attach to it, signal it, or copy its files. */
   EXEC,
-  /** Needed besides the others for all that amounts to root on a host, such as a bind mount. */
+  /** Needed in addition for anything that amounts to root on a host, such as a bind mount. */
   PRIVILEGED,
-  /** Be the second person for the request of another. */
+  /** Approve another user's request under the two-person rule. */
   APPROVE;
 
   @Override

@@ -2,14 +2,14 @@ package io.skep.access;
 
 import java.util.regex.Pattern;
 
-/** Matches the names of volumes with patterns such as {@code shop_*}. */
+/** Matches volume names against the patterns of access rules, such as {@code shop_*}. */
 final class VolumeNames {
-  /** The one label by which rules know a volume. Its own labels are whatever a user claims. */
+  /** The pseudo-label by which rules match a volume. Real labels are ignored: users set them. */
   static final String LABEL = "name";
 
   /**
-   * What a star stands for. A driver may take a name for a path, so it is nothing that has a slash,
-   * nor a template that could make one.
+   * What the wildcard may match. Excludes slashes, and templates that could expand to one, because
+   * a volume driver may treat the name as a path.
    */
   private static final Pattern REST =
       Pattern.compile(
@@ -25,7 +25,7 @@ final class VolumeNames {
         && REST.matcher(name.substring(stem)).matches();
   }
 
-  /** Whether any name can fit. */
+  /** Whether the text is a usable pattern: not empty, and with a wildcard only at its end. */
   static boolean isPattern(String text) {
     return !text.isEmpty() && !text.substring(0, text.length() - 1).contains("*");
   }

@@ -12,20 +12,20 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The actions that cluster volumes need beyond the verb of a request.
+ * Computes the extra actions that a client must be allowed to create or mount a cluster volume.
  *
- * <p>A mount names a volume or a group that may be created later, so labels alone cannot keep teams
- * apart. Both sides therefore need the right to that name, as for a local volume.
+ * <p>A mount names a volume or group that may be created later, so labels alone cannot keep teams
+ * apart. Creating and mounting therefore both need the right to the name, as for a local volume.
  */
 public final class VolumeNeeds {
   private VolumeNeeds() {}
 
-  /** Returns what it takes to give a service with these labels a mount. */
+  /** Returns the actions needed to add the mount to a service with the given labels. */
   static List<Action> toMount(
       ClusterMount mount, @Nullable Map<String, String> service, References references) {
     String name = mount.group().orElse(mount.source());
     if (name.isEmpty() && mount.group().isPresent()) {
-      // It takes any volume that has no group.
+      // An empty group name selects any volume that has no group.
       return List.of(new Action(Verb.USE, Kind.VOLUME), new Action(Verb.USE, Kind.CLUSTER_VOLUME));
     }
     List<Action> actions = new ArrayList<>(List.of(toUseName(name)));
@@ -37,7 +37,7 @@ public final class VolumeNeeds {
     return actions;
   }
 
-  /** Returns what it takes to create a volume, whose secrets are given by their ids. */
+  /** Returns the actions needed to create a volume. Its spec must name its secrets by ID. */
   public static List<Action> toCreate(VolumeSpec volume, References references) {
     List<Action> actions = new ArrayList<>(List.of(toUseName(volume.name())));
     String group = volume.clusterVolumeSpec().group();
@@ -56,9 +56,9 @@ public final class VolumeNeeds {
   }
 
   /**
-   * Returns what it takes to create a volume that these services would get, or in the group of
-   * these volumes: the right to create one with their labels. So a team cannot slip its volume
-   * under the service of another even if both may use the name.
+   * Returns the create actions for the labels of each service that would mount the new volume, and
+   * of each volume in its group. Requiring them keeps a team from planting its volume in another
+   * team's service, even if both may use the name.
    */
   public static List<Action> toCreateAmong(
       VolumeSpec volume, Stream<ServiceSpec> services, Stream<VolumeSpec> volumes) {

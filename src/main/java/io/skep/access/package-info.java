@@ -1,4 +1,4 @@
-/** Who may do what: the one decision that every request passes through. */
+/** Authorization: the roles, rules and rights by which every request is checked. */
 @NullMarked
 package io.skep.access;
 

@@ -1,9 +1,9 @@
 package io.skep.model;
 
 /**
- * The consent of a second person, under which a request is carried out.
+ * The approval by a second user under which a request runs (two-person rule).
  *
- * @param id that of the approval
- * @param by the subject of the second person
+ * @param id the approval's ID
+ * @param by the approver's identity
  */
 public record Approved(String id, String by) {}

@@ -5,7 +5,7 @@ import java.lang.foreign.Linker;
 import java.lang.foreign.MemoryLayout;
 import java.lang.invoke.MethodHandle;
 
-/** Finds functions of the C library. */
+/** Looks up functions of the C library, to be called through the foreign function API. */
 public final class CLibrary {
   private CLibrary() {}
 

@@ -7,9 +7,10 @@ import java.util.OptionalLong;
 import java.util.regex.Pattern;
 
 /**
- * The cause of an event: either a command from outside, or an earlier event.
+ * The cause of an event: either an external command or an earlier event.
  *
- * <p>Its text form is {@code command:ID WORDS} or {@code event:INDEX}.
+ * <p>Its text form is {@code command:ID WORDS}, with a request's ID and description, or {@code
+ * event:INDEX}.
  */
 public record Cause(@JsonValue String value) {
   private static final String EVENT = "event:";
@@ -18,7 +19,6 @@ public record Cause(@JsonValue String value) {
   /** Allows at most 18 digits, so that every match fits into a long. */
   private static final Pattern EVENT_INDEX = Pattern.compile(EVENT + "[0-9]{1,18}");
 
-  /** Checks that the text names a command or an event. */
   @JsonCreator
   public Cause {
     if (!value.startsWith(COMMAND) && !EVENT_INDEX.matcher(value).matches()) {
@@ -27,12 +27,7 @@ public record Cause(@JsonValue String value) {
     }
   }
 
-  /**
-   * Returns the cause for a command from outside.
-   *
-   * @param requestId the id of the request
-   * @param words what the request did, such as {@code POST /services}
-   */
+  /** Returns the cause for an external command, described as in {@code POST /services}. */
   public static Cause command(String requestId, String words) {
     return new Cause(COMMAND + requestId + " " + words);
   }
@@ -49,14 +44,13 @@ public record Cause(@JsonValue String value) {
         : OptionalLong.empty();
   }
 
-  /** Returns the id of the request with the command; empty if the cause is an event. */
+  /** Returns the ID of the request that sent the command; empty if the cause is an event. */
   public Optional<String> requestId() {
     return value.startsWith(COMMAND)
         ? Optional.of(value.substring(COMMAND.length()).split(" ", 2)[0])
         : Optional.empty();
   }
 
-  /** Whether the cause is a command of the request with this id. */
   public boolean isOf(String requestId) {
     return value.startsWith(COMMAND + requestId + " ");
   }

@@ -6,7 +6,6 @@ import java.util.Objects;
 
 /** The id of a swarm: 25 characters of base 36, as Docker writes it. */
 public record ClusterId(@JsonValue String value) implements Comparable<ClusterId> {
-  /** Refuses an empty id. */
   @JsonCreator
   public ClusterId {
     Objects.requireNonNull(value, "value");

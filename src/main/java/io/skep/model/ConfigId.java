@@ -6,7 +6,6 @@ import java.util.Objects;
 
 /** The id of a config: 25 characters of base 36, as Docker writes it. */
 public record ConfigId(@JsonValue String value) implements Comparable<ConfigId> {
-  /** Refuses an empty id. */
   @JsonCreator
   public ConfigId {
     Objects.requireNonNull(value, "value");

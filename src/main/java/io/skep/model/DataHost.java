@@ -1,4 +1,4 @@
 package io.skep.model;
 
-/** A node with volumes. Its name and address are kept, as its host may rejoin with another ID. */
+/** A node with volume data. Name and address identify its host if that rejoins under a new ID. */
 public record DataHost(NodeId id, String hostname, String address) {}

@@ -2,7 +2,7 @@ package io.skep.model;
 
 import java.util.Optional;
 
-/** Decrypts the sealed values in events. */
+/** Decrypts the sealed (encrypted) values in events. */
 @FunctionalInterface
 public interface Decrypter {
   /**
@@ -13,10 +13,9 @@ public interface Decrypter {
   String open(Sealed sealed);
 
   /**
-   * Decrypts a payload.
+   * Decrypts the payload of an object such as a secret; empty if its key was destroyed.
    *
-   * @param object the kind and id of the object that has the payload, as {@code secret|ID}
-   * @return the payload; empty if its key was destroyed
+   * @param object the object's kind and ID, as in {@code secret|ID}
    */
   default Optional<byte[]> payload(String object, SealedBytes sealed) {
     return Optional.empty();

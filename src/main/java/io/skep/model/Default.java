@@ -4,10 +4,12 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * Every default that a release has changed so that a working script could tell. A swarm keeps the
- * defaults of the release that it last ran with until {@code skep upgrade defaults} adopts others.
- * Code asks {@code view.has(DEFAULT)}. Releases are named by their formats, and the table in {@code
- * docs/reference/upgrades.md} is generated from this one.
+ * The default behaviours that a release has changed in a way that could break a working script.
+ *
+ * <p>An upgraded swarm keeps its previous defaults until {@code skep upgrade defaults} adopts
+ * others. Code checks {@code view.has(DEFAULT)}. A release, and so its set of defaults, is
+ * identified by its storage format number. The table in {@code docs/reference/upgrades.md} is
+ * generated from this enum.
  */
 public enum Default {
   COMPOSE_READING(
@@ -86,13 +88,13 @@ public enum Default {
       "waits until that one's monitoring period is over",
       "changes as soon as that one is healthy; a job still waits");
 
-  /** The header of {@code /_ping} that names the defaults of a node's swarm by their format. */
+  /** The {@code /_ping} response header with the format number of the swarm's defaults. */
   public static final String HEADER = "Skep-Defaults";
 
-  /** The file beside a node's socket while its swarm lacks {@link #DOCKER_CONTEXT}. */
+  /** Marker file next to a node's socket until its swarm adopts {@link #DOCKER_CONTEXT}. */
   public static final String NO_CONTEXTS_FILE = "no-contexts";
 
-  /** The defaults of this release. */
+  /** The format number of this release's defaults. */
   public static final int NEWEST = Release.CURRENT.format();
 
   private final int format;
@@ -107,27 +109,27 @@ public enum Default {
     this.after = after;
   }
 
-  /** Whether the defaults of the release with this format include it. */
+  /** Whether the release with this format number has the new behaviour. */
   public boolean isIn(int defaults) {
     return defaults >= format;
   }
 
-  /** Returns the release that has changed it. */
+  /** Returns the release that introduced the new behaviour. */
   public Release since() {
     return Release.oldestWith(format);
   }
 
-  /** Returns what it concerns, as the subject of {@link #behaviourIn}. */
+  /** Returns the affected case, as a sentence subject that {@link #behaviourIn} completes. */
   public String subject() {
     return subject;
   }
 
-  /** Returns what happens under the defaults of the release with this format. */
+  /** Describes the behaviour under the defaults of the release with this format number. */
   public String behaviourIn(int defaults) {
     return isIn(defaults) ? after : before;
   }
 
-  /** Returns those in which two releases differ. */
+  /** Returns the defaults that differ between the releases with the two format numbers. */
   public static List<Default> between(int defaults, int others) {
     return Stream.of(values()).filter(each -> each.isIn(defaults) != each.isIn(others)).toList();
   }

@@ -4,9 +4,8 @@ import com.fasterxml.jackson.annotation.JsonCreator;
 import com.fasterxml.jackson.annotation.JsonValue;
 import java.util.Objects;
 
-/** The id of a deployment: 25 characters of base 36, as for Docker's objects. */
+/** The ID of a deployment (one change of a whole stack): 25 base-36 characters, as in Docker. */
 public record DeploymentId(@JsonValue String value) implements Comparable<DeploymentId> {
-  /** Refuses an empty id. */
   @JsonCreator
   public DeploymentId {
     Objects.requireNonNull(value, "value");

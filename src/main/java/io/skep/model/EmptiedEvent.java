@@ -1,10 +1,10 @@
 package io.skep.model;
 
 /**
- * Stands for an event whose content was removed by the retention. Objects that no longer exist have
- * such events, and so have services in place of their old runs and scalings.
+ * Placeholder for an event whose content the history retention has deleted. That affects objects
+ * that no longer exist, and the old scheduled runs and scalings of services.
  *
- * @param sha256 of the removed content, hexadecimal, so that it can still be proved
- * @param type the name that the event is stored under, such as {@code service-updated}
+ * @param sha256 the hex hash of the deleted content, so that the log can still be verified
+ * @param type the original event's stored type name, such as {@code service-updated}
  */
 public record EmptiedEvent(String sha256, String type) {}

@@ -6,26 +6,19 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 
 /**
- * The kinds of objects that have events of their own.
+ * The kinds of event-sourced entities, that is, of objects with their own stream of events.
  *
- * <p>What depends on the kind is a {@code switch} without a default, so that the compiler names
- * every place that a new kind needs: its actor, the stored names of its events, what they change in
- * the state, and which events the API shows for them.
+ * <p>Code that depends on the kind uses a {@code switch} without a default, so that the compiler
+ * reports every place that must handle a new kind.
  */
 public enum EntityKind {
-  /** The swarm itself; there is one. */
+  /** The swarm itself; a singleton. */
   SWARM("swarm"),
-  /** A node. */
   NODE("node"),
-  /** A service. */
   SERVICE("service"),
-  /** A task. */
   TASK("task"),
-  /** A secret. */
   SECRET("secret"),
-  /** A config. */
   CONFIG("config"),
-  /** A network. */
   NETWORK("network"),
   /** A cluster volume. */
   VOLUME("volume"),
@@ -41,13 +34,13 @@ public enum EntityKind {
   REQUEST("request"),
   /** A command that was refused. */
   REFUSAL("refusal"),
-  /** The policy of who may do what; there is one. */
+  /** The access policy; a singleton. */
   ACCESS("access"),
-  /** An exec, or another way into a container. */
+  /** An exec, or another way of entering a container. */
   EXEC("exec"),
-  /** What the retention has removed, or moved to the archive. */
+  /** A record of the events that the retention has deleted or archived. */
   HISTORY("history"),
-  /** The terms of the managers' leaders, which the journal itself writes down. */
+  /** The Raft terms of the leaders. The journal itself writes these events. */
   TERM("skep");
 
   private static final Map<String, EntityKind> BY_NAME =
@@ -59,16 +52,12 @@ public enum EntityKind {
     this.stored = stored;
   }
 
-  /** The name under which the log keeps the events of one object: {@code service|ID}. */
+  /** Returns the key under which the log stores one object's events: {@code service|ID}. */
   public String persistenceId(String id) {
     return stored + "|" + id;
   }
 
-  /**
-   * The kind of the object that a persistence id names.
-   *
-   * @throws IllegalArgumentException when there is no such kind
-   */
+  /** Returns the kind in a persistence ID; throws {@link IllegalArgumentException} if unknown. */
   public static EntityKind of(String persistenceId) {
     int end = persistenceId.indexOf('|');
     EntityKind kind = end < 0 ? null : BY_NAME.get(persistenceId.substring(0, end));

@@ -1,11 +1,11 @@
 package io.skep.model;
 
-/** Where an event stands in a log whose beginning has moved to an archive. */
+/** An event's position in an event log whose oldest part has been moved to an archive. */
 public enum EventPlace {
   /** After the archived events, where the log has no gaps. */
   LIVE,
-  /** Among the archived events, but kept, together with all earlier ones of its entity. */
+  /** In the archived range, but retained in the log with all earlier events of its entity. */
   KEPT,
-  /** Like {@link #KEPT}, but its entity has lost events, so no state can be computed from it. */
+  /** Like {@link #KEPT}, but earlier events of its entity are gone, so it cannot be replayed. */
   DETACHED
 }

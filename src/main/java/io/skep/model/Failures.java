@@ -2,7 +2,7 @@ package io.skep.model;
 
 import java.util.concurrent.CompletionException;
 
-/** Reads the failures of asynchronous work. */
+/** Unwraps the exceptions of asynchronous work. */
 public final class Failures {
   private Failures() {}
 

@@ -3,9 +3,12 @@ package io.skep.model;
 import io.skep.model.Rejection.Code;
 
 /**
- * What needs a format above the first. Code asks a view whether it allows a feature, or a node's
- * release whether it supports one, and compares no numbers. The table in {@code
- * docs/reference/upgrades.md} is generated from this one.
+ * The features that need a storage format newer than 1, and so cannot be used until a rolling
+ * upgrade has reached that format. Code asks the swarm view or a node's release about a feature,
+ * instead of comparing format numbers.
+ *
+ * <p>A constant's comment says what would go wrong with a node of an older release. The table in
+ * {@code docs/reference/upgrades.md} is generated from this enum.
  */
 public enum Feature {
   SUBSCRIPTIONS(2, "a subscription"),
@@ -26,52 +29,52 @@ public enum Feature {
   CLIENT_CA_ROTATION(3, "rotating the CA of clients"),
   REQUEST_RECORDS(3, "a record of a request", "each node keeps its records on its disk"),
   DEPLOYMENTS(3, "skep deploy"),
-  /** An earlier leader would remove its tasks as orphans. */
+  /** An older leader would remove one-off tasks as orphans. */
   ONE_OFF_TASKS(3, "skep run"),
   CANARIES(3, "label io.skep.canary"),
-  /** Earlier managers stored the label without asking for any right. */
+  /** Older managers stored the label without an authorization check. */
   DEVICES(3, "label io.skep.devices"),
-  /** Earlier nodes would publish the ports on all their addresses. */
+  /** Older nodes would publish the ports on all their addresses. */
   PUBLISH_ADDRESSES(3, "label io.skep.publish.address"),
   CLUSTER_VOLUMES(3, "a cluster volume"),
-  /** An earlier leader would hand out empty secrets. */
+  /** An older leader would hand out empty secrets. */
   SECRET_DRIVERS(3, "a secret with a driver"),
   AUTOMATIC_UPDATES(3, "marking runs and scalings", "each replaces the previous spec"),
   SCHEDULE_DAYS(3, "cron's rule for days in schedules", "the leader's release decides"),
   LIMITED_REBALANCE(3, "a rebalance by a user with limited rights", "it must name the services"),
   IMAGE_CLEANUP(3, "image cleanup", "it removes nothing"),
-  /** Earlier managers would neither pass on a removal nor delete their files. */
+  /** Older managers would neither forward a removal of the output nor delete their files. */
   LAST_OUTPUT(3, "the last output of failed tasks", "none is kept"),
   PULLS_AHEAD(3, "pulling an update's image ahead", "each task pulls at its turn"),
   CONTAINER_NAMES(3, "updating a plain container's names", "they stay as they were at first"),
   USAGE(3, "measuring CPU and memory", "only upgraded nodes do so"),
   HOST_CHECKS(3, "checking a host's network settings", "only upgraded nodes are checked"),
   NODE_CONDITIONS(4, "a condition of a node", "only the node shows it, and still gets tasks"),
-  /** The firewall of an earlier node may call the probed port closed. */
+  /** An older node's firewall may make the probed port appear closed. */
   TASK_PROBES(4, "asking an absent node for its tasks", "only upgraded nodes are asked"),
-  /** Containers with different MTUs would lose each other's large packets. */
+  /** Containers with different MTUs would drop each other's large packets. */
   HOST_MTU(
       4,
       "following the MTU of the hosts",
       "networks assume 1500, and the MTU option of a new one is that of its containers"),
   INVENTORY(4, "asking a node for its volumes and containers", "only upgraded nodes are asked"),
-  /** Earlier managers stored the labels without asking for any right. */
+  /** Older managers stored the labels without an authorization check. */
   CONTAINER_OPTIONS(4, "a container option"),
   COMPOSE_CHECKS(4, "letting an unhealthy Compose service run", "only upgraded nodes do so"),
-  /** An earlier leader would start the services beside the project. */
+  /** An older leader would start the services while the Compose project still runs. */
   TAKE_OVERS(4, "skep deploy --take-over"),
   ANONYMOUS_VOLUMES(4, "keeping anonymous volumes", "each task of a stack gets empty ones"),
-  /** An earlier leader would replace the tasks that have ended. */
+  /** An older leader would replace the tasks that have exited. */
   RESTING_SERVICES(4, "not repeating an ended Compose service", "a rollback or undo runs it again"),
   TASK_WAYS(4, "probing the ways between tasks", "only upgraded nodes take part"),
-  /** An earlier leader would start the tasks on any node. */
+  /** An older leader would start the tasks on any node. */
   DATA_HOSTS(4, "label io.skep.data.on"),
   DATA_MOVES(4, "moving a local volume"),
   START_AFTER(4, "label io.skep.start-after"),
-  /** Earlier nodes would look for the image in a registry. */
+  /** Older nodes would look for the image in a registry. */
   IMAGE_SENDING(4, "an image that is pinned by its ID", "it goes by its name, and is not sent"),
   ARCHIVE(4, "the archive of old history", "no history is archived or removed if one is set"),
-  /** An earlier leader could not pass the question on. */
+  /** An older leader could not forward the query to the nodes. */
   HOST_LOAD(4, "a node's load, memory and disk", "the dashboard does not show them"),
   MIGRATION(4, "finishing a migration", "only upgraded nodes are asked"),
   VOLUME_RECORDS(
@@ -81,21 +84,21 @@ public enum Feature {
   ADOPTED_DEFAULTS(5, "adopting other defaults"),
   BUILD_TAGS(
       5, "finding a build by its own tag", "it goes by its name while a manager is not upgraded"),
-  /** An earlier leader would keep the tasks of a stopped service running. */
+  /** An older leader would keep the tasks of a stopped service running. */
   STOPPED_SERVICES(5, "stopping, starting or restarting a service"),
-  /** An earlier leader would ignore it. */
+  /** An older leader would ignore the default. */
   DEFAULT_DATA_POLICY(5, "the swarm's default for io.skep.data.move"),
-  /** An earlier manager would pass over the key, and deploy the service without its domain. */
+  /** An older manager would ignore the key, and deploy the service without its domain. */
   HTTPS_KEY(5, "the key x-skep-https"),
-  /** An earlier leader would run the restore command with the volumes of the backup. */
+  /** An older leader would run the restore command with the volumes of the backup. */
   VOLUME_BACKUPS(5, "skep data restore"),
-  /** An earlier leader would ignore it. */
+  /** An older leader would ignore the label. */
   DEFAULT_ENCRYPTION(5, "the swarm's label io.skep.network.encrypted", "it has no effect"),
   MAINTENANCE(5, "label io.skep.maintenance", "only an upgraded leader honours it"),
   MEMORY_RESERVATION(5, "label io.skep.option.memory-reservation"),
-  /** An earlier manager would convert the files back, and an earlier node would drop options. */
+  /** An older manager would convert the files back, and an older node would drop options. */
   COMPOSE_RULES(5, "reading Compose files by the rules of 0.5.0", "those of 0.4.0 apply"),
-  /** An earlier node would take the container for that of its first task, and remove it. */
+  /** An older node would attribute the reused container to its first task, and remove it. */
   KEPT_CONTAINERS(
       5, "restarting the same container of a Compose service", "each task gets a new one"),
   OVERLAP_OPTION(5, "the option overlap of a deployment");
@@ -114,22 +117,22 @@ public enum Feature {
     this.untilThen = untilThen;
   }
 
-  /** Whether a swarm or a release with this format has the feature. */
+  /** Whether a swarm or a release with this storage format has the feature. */
   public boolean isIn(int otherFormat) {
     return otherFormat >= format;
   }
 
-  /** Returns its name, as the subject of a sentence. */
+  /** Returns the feature's description for messages, worded as the subject of a sentence. */
   public String title() {
     return title;
   }
 
-  /** Returns what happens while the swarm has an older format. */
+  /** Describes what happens instead while the swarm has an older format. */
   public String untilThen() {
     return untilThen;
   }
 
-  /** Returns the refusal for a swarm with an older format. */
+  /** Returns the rejection for using the feature while the swarm has an older format. */
   public Rejection refusal() {
     return new UpgradeUnfinished(
         "%s is unknown to Skep %s: upgrade all nodes, then run 'skep upgrade finish'"

@@ -11,12 +11,7 @@ public final class IdSource {
 
   private final RandomGenerator random;
 
-  /**
-   * Creates a source of ids.
-   *
-   * @param random must be secure in production, so that ids cannot be guessed; tests pass a seeded
-   *     one
-   */
+  /** The generator must be secure in production, so that IDs cannot be guessed. */
   public IdSource(RandomGenerator random) {
     this.random = random;
   }

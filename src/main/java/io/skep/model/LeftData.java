@@ -4,18 +4,18 @@ import java.util.List;
 import java.util.stream.Collectors;
 
 /**
- * A volume that a task starts without, because it is on another node.
+ * A local volume that a task starts without, because the volume stayed behind on another node.
  *
- * @param why the reason why the task is not there, such as {@code drained}
- * @param olderCopy whether the slot has used a volume of this name on its new node before
+ * @param why why the task does not run on that node, such as {@code drained}
+ * @param olderCopy whether the task's slot has used a volume of this name on its new node before
  */
 public record LeftData(String volume, NodeId node, String hostname, String why, boolean olderCopy) {
-  /** How the reason begins if the spec of the task rules the node out. */
+  /** The prefix of {@code why} if the task's spec excludes the node. */
   public static final String EXCLUDED = "excluded by ";
 
   /**
-   * Returns the sentence that tells users of these volumes. A slot that goes back to a copy is not
-   * said to lack its data, as that copy may be the one that its users want.
+   * Returns the warning for users. If every volume has an older copy on the new node, the text does
+   * not claim that data is missing, because that copy may be the one that users want.
    */
   public static String words(List<LeftData> all) {
     boolean goesBack = all.stream().allMatch(LeftData::olderCopy);

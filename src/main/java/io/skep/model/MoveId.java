@@ -4,9 +4,8 @@ import com.fasterxml.jackson.annotation.JsonCreator;
 import com.fasterxml.jackson.annotation.JsonValue;
 import java.util.Objects;
 
-/** The id of a move: 25 characters of base 36, as for Docker's objects. */
+/** The ID of a move of local volumes between nodes: 25 base-36 characters, as in Docker. */
 public record MoveId(@JsonValue String value) implements Comparable<MoveId> {
-  /** Refuses an empty id. */
   @JsonCreator
   public MoveId {
     Objects.requireNonNull(value, "value");

@@ -6,7 +6,6 @@ import java.util.Objects;
 
 /** The id of a network: 25 characters of base 36, as Docker writes it. */
 public record NetworkId(@JsonValue String value) implements Comparable<NetworkId> {
-  /** Refuses an empty id. */
   @JsonCreator
   public NetworkId {
     Objects.requireNonNull(value, "value");

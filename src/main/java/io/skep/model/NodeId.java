@@ -6,7 +6,6 @@ import java.util.Objects;
 
 /** The id of a node: 25 characters of base 36, as Docker writes it. */
 public record NodeId(@JsonValue String value) implements Comparable<NodeId> {
-  /** Refuses an empty id. */
   @JsonCreator
   public NodeId {
     Objects.requireNonNull(value, "value");

@@ -3,15 +3,16 @@ package io.skep.model;
 import java.util.stream.IntStream;
 
 /**
- * Which ports a node tries for Raft and gossip. Nothing holds them while the node is stopped, nor
- * the Raft port of a worker. So they follow from the control port, and are no ephemeral ports.
+ * Chooses a node's Raft and gossip ports from its control port. They lie outside the ephemeral
+ * range, because another socket could otherwise take them while they are unbound: when the node is
+ * stopped, or, for the Raft port, while the node is a worker.
  */
 public record NodePorts(int control) {
   private static final int USUAL_CONTROL = 2377;
   private static final int USUAL_RAFT = 2378;
   private static final int USUAL_GOSSIP = 7946;
 
-  /** By default, the ephemeral ports of Linux end below this one. */
+  /** The first port above the default ephemeral range of Linux. */
   private static final int FIRST_SPARE = 61_000;
 
   private static final int SPARES = 65_536 - FIRST_SPARE;
@@ -24,7 +25,7 @@ public record NodePorts(int control) {
     return control == USUAL_CONTROL ? USUAL_GOSSIP : spare().skip(1).findFirst().orElseThrow();
   }
 
-  /** The ports to try if one of the two is taken. */
+  /** Returns the ports to try if the Raft or gossip port is in use. */
   public IntStream others() {
     return spare().skip(control == USUAL_CONTROL ? 0 : 2);
   }

@@ -2,11 +2,7 @@ package io.skep.model;
 
 /** Rejections common to all kinds of objects, with Swarm's messages. */
 public sealed interface ObjectRejection extends Rejection {
-  /**
-   * The object does not exist, or was removed.
-   *
-   * @param kind service, node, secret, …
-   */
+  /** The object does not exist, or was removed. */
   record NotFound(EntityKind kind, String id) implements ObjectRejection {
     @Override
     public Code code() {
@@ -19,11 +15,7 @@ public sealed interface ObjectRejection extends Rejection {
     }
   }
 
-  /**
-   * The name is in use.
-   *
-   * @param kind secret, config or network
-   */
+  /** The name of a secret, config or network is already in use. */
   record NameTaken(EntityKind kind, String name) implements ObjectRejection {
     @Override
     public Code code() {

@@ -7,12 +7,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/**
- * The leading bits that the addresses of a subnet have in common, in either IP version.
- *
- * @param value these bits, as a number
- * @param bits how many they are
- */
+/** An IPv4 or IPv6 subnet: {@code value} holds the leading {@code bits} of its addresses. */
 public record Prefix(boolean ipv4, BigInteger value, int bits) {
   private static final Pattern CIDR = Pattern.compile("([0-9a-fA-F:.]{2,45})/([0-9]{1,3})");
 
@@ -35,14 +30,12 @@ public record Prefix(boolean ipv4, BigInteger value, int bits) {
     }
   }
 
-  /** Whether it has all addresses of another subnet. */
   public boolean contains(Prefix other) {
     return ipv4 == other.ipv4
         && bits <= other.bits
         && value.equals(other.value.shiftRight(other.bits - bits));
   }
 
-  /** Whether the two have an address in common. */
   public boolean overlaps(Prefix other) {
     return contains(other) || other.contains(this);
   }

@@ -16,7 +16,7 @@ public record Principal(String kind, String name) {
   private static final String TCP = "tcp";
   private static final String TASK = "task";
 
-  /** The kinds of clients that have proved a name, by how they did it. */
+  /** The kinds for clients with an authenticated name; each is an authentication method. */
   private static final Set<String> NAMED = Set.of("certificate", "token", "oidc");
 
   /** Returns the principal for a user of a unix socket, identified by its peer credentials. */
@@ -24,48 +24,37 @@ public record Principal(String kind, String name) {
     return new Principal(USER, name + "(" + uid + ")");
   }
 
-  /**
-   * Returns the principal for a client of the TCP port. Without a client certificate its address is
-   * a loopback address.
-   */
+  /** Returns the principal for a TCP client, which is on loopback unless it has a certificate. */
   public static Principal tcp(String address) {
     return new Principal(TCP, address);
   }
 
-  /** Returns the principal for the task with this name, as a client of its mounted socket. */
+  /** Returns the principal for a task that calls the API through a mounted socket. */
   public static Principal task(String name) {
     return new Principal(TASK, name);
   }
 
-  /** Whether this is a task, not a person. */
   public boolean isTask() {
     return TASK.equals(kind);
   }
 
-  /** Returns the principal for the agent of a node. */
   public static Principal node(NodeId id) {
     return new Principal("node", id.value());
   }
 
-  /**
-   * Returns the principal for a component of the managers, such as {@code orchestrator} or {@code
-   * scheduler}.
-   */
+  /** Returns the principal for a manager component, such as {@code scheduler}. */
   public static Principal system(String part) {
     return new Principal("system", part);
   }
 
-  /**
-   * Whether this is a client of the API, which is known only to the manager that it is connected
-   * to.
-   */
+  /** Whether this is an API client. Only the manager that it is connected to knows it. */
   public boolean isClient() {
     return USER.equals(kind) || TCP.equals(kind) || isTask() || NAMED.contains(kind);
   }
 
   /**
-   * Returns the name by which the policy knows this client: {@code alice} for her tokens and
-   * certificates alike, {@code unix:bob}, {@code oidc:carol@example.org}.
+   * Returns the name by which the access policy knows this client: {@code alice} for both her
+   * tokens and her certificates, {@code unix:bob}, {@code oidc:carol@example.org}.
    */
   public String subject() {
     String own = name.replaceFirst("@[a-z0-9]{25}$", "");

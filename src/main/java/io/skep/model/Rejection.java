@@ -1,14 +1,11 @@
 package io.skep.model;
 
-/** A reason for refusing a command. Each package of an entity defines its own. */
+/** A reason for refusing a command. Each entity's package defines its own rejections. */
 public interface Rejection {
   /** Returns the kind of refusal, which the API maps to an HTTP status. */
   Code code();
 
-  /**
-   * Returns the message for the client: that of Swarm if it has one, else with the wrong value and
-   * what was expected.
-   */
+  /** Returns Swarm's message if there is one; otherwise the wrong and the expected value. */
   String message();
 
   /** The gRPC status codes that Swarm's managers use. */

@@ -10,24 +10,21 @@ import java.util.Set;
 import java.util.stream.Stream;
 
 /**
- * A version of Skep. The rules for formats are in {@code docs/dev/storage-format.md}.
+ * A version of Skep. Storage formats are described in {@code docs/dev/storage-format.md}.
  *
- * @param format the newest format of a swarm's events that it can read, from 1
+ * @param format the newest storage format of events that the release can read; starts at 1
  */
 public record Release(String version, int format) {
-  /** The last one that did not tell its version to other nodes. */
+  /** The last release that did not report its version to other nodes. */
   public static final Release FIRST = new Release("0.1.0", 1);
 
-  /** The release that introduced format 2. */
   public static final Release SECOND = new Release("0.2.0", 2);
 
-  /** The release that introduced format 3. */
   public static final Release THIRD = new Release("0.3.0", 3);
 
-  /** The release that introduced format 4. */
   public static final Release FOURTH = new Release("0.4.0", 4);
 
-  /** This one. Its version is that of the pom. */
+  /** The running release. Its version comes from the Maven build. */
   public static final Release CURRENT = new Release(builtVersion(), 5);
 
   /** Returns the oldest release that can read this format. */
@@ -45,7 +42,6 @@ public record Release(String version, int format) {
         .findFirst();
   }
 
-  /** Whether a node with this release knows the feature. */
   public boolean supports(Feature feature) {
     return feature.isIn(format);
   }

@@ -5,11 +5,9 @@ import com.fasterxml.jackson.annotation.JsonValue;
 
 /** An encrypted secret, as base64. Events contain secrets only in this form. */
 public record Sealed(@JsonValue String base64) {
-  /** Wraps a ciphertext. */
   @JsonCreator
   public Sealed {}
 
-  /** Omits the secret. */
   @Override
   public String toString() {
     return "<sealed>";

@@ -33,7 +33,6 @@ public final class SealedBytes {
     return Arrays.hashCode(bytes);
   }
 
-  /** Omits the payload. */
   @Override
   public String toString() {
     return "<sealed>";

@@ -1,14 +1,9 @@
 package io.skep.model;
 
-/** Encrypts texts and payloads that must not be stored in plain text, and decrypts them. */
+/** Encrypts ("seals") and decrypts values that must not be stored in plain text. */
 public interface SecretBox extends Decrypter {
-  /** Encrypts a text. */
   Sealed seal(String text);
 
-  /**
-   * Encrypts a payload with a key that is used for this object only.
-   *
-   * @param object kind and id, as {@code secret|ID}
-   */
+  /** Encrypts a payload with a key that only its object, such as {@code secret|ID}, uses. */
   SealedBytes sealPayload(String object, byte[] payload);
 }

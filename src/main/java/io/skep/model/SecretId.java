@@ -6,7 +6,6 @@ import java.util.Objects;
 
 /** The id of a secret: 25 characters of base 36, as Docker writes it. */
 public record SecretId(@JsonValue String value) implements Comparable<SecretId> {
-  /** Refuses an empty id. */
   @JsonCreator
   public SecretId {
     Objects.requireNonNull(value, "value");

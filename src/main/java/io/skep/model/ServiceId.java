@@ -6,7 +6,6 @@ import java.util.Objects;
 
 /** The id of a service: 25 characters of base 36, as Docker writes it. */
 public record ServiceId(@JsonValue String value) implements Comparable<ServiceId> {
-  /** Refuses an empty id. */
   @JsonCreator
   public ServiceId {
     Objects.requireNonNull(value, "value");

@@ -8,17 +8,14 @@ import java.security.NoSuchAlgorithmException;
 public final class Sha256 {
   private Sha256() {}
 
-  /** Returns the digest of these bytes. */
   public static byte[] of(byte[] bytes) {
     return newDigest().digest(bytes);
   }
 
-  /** Returns the digest of this text in UTF-8. */
   public static byte[] of(String text) {
     return of(text.getBytes(StandardCharsets.UTF_8));
   }
 
-  /** Returns a digest that takes its input in parts. */
   public static MessageDigest newDigest() {
     try {
       return MessageDigest.getInstance("SHA-256");

@@ -7,30 +7,31 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Where the tasks of a slot have written to local volumes.
+ * Records on which nodes the tasks of a slot (one replica of a service) wrote to local volumes.
+ * Indexes refer to the event log.
  *
- * @param homes one for each volume, the last used first
- * @param move the last time that the slot left data behind; null if it never did
+ * @param homes the location of each volume, most recently used first
+ * @param move the last time that the slot left data behind on another node; null if it never did
  * @param used the index of the last event at which the slot is known to have had a task
  */
 public record SlotData(List<Home> homes, @Nullable Move move, long used) {
-  /** That of a slot which has written nothing. */
+  /** The value for a slot that has written nothing. */
   public static final SlotData NONE = new SlotData(List.of(), null, 0);
 
-  /** Copies the list. */
   public SlotData {
     homes = List.copyOf(homes);
   }
 
   /**
-   * The node that has a volume. Its name and address are kept, as the node may be removed.
+   * A volume's home: the node that has its current data. The node's name and address are stored,
+   * because the node may be removed.
    *
-   * @param source the name of the volume in the spec, which may be a template
-   * @param volume its name on the node
-   * @param writer the index of the event that created the last task that used it
-   * @param restored whether a rollback that is not complete has made it the home again
-   * @param earlier the last few nodes that were its home before, and so have an older copy
-   * @param movedFrom the ids and names of the nodes from which moves have brought it here
+   * @param source the volume's name in the spec, which may be a template
+   * @param volume the volume's name on the node
+   * @param writer the index of the event that created the last task that used the volume
+   * @param restored whether a rollback that is still in progress made this node the home again
+   * @param earlier the last few previous homes, which have an older copy
+   * @param movedFrom the IDs and names of the nodes from which the volume was moved here
    */
   public record Home(
       String source,
@@ -44,7 +45,6 @@ public record SlotData(List<Home> homes, @Nullable Move move, long used) {
       @JsonInclude(JsonInclude.Include.NON_EMPTY) List<String> movedFrom) {
     private static final int MOST_EARLIER = 4;
 
-    /** Copies the lists. */
     public Home {
       earlier = List.copyOf(earlier);
       movedFrom = movedFrom == null ? List.of() : List.copyOf(movedFrom);
@@ -56,17 +56,16 @@ public record SlotData(List<Home> homes, @Nullable Move move, long used) {
       this(source, volume, node, hostname, address, writer, false, List.of(), List.of());
     }
 
-    /** Returns the node with its name and address. */
     public DataHost host() {
       return new DataHost(node, hostname, address);
     }
 
-    /** Whether only a label says so: no task of the slot has run with the volume yet. */
+    /** Whether only a service label names this home, and no task has used the volume yet. */
     public boolean isNamed() {
       return writer == 0;
     }
 
-    /** Whether a node with another id is on this host. A label names no address. */
+    /** Whether a node with a new ID is this host. A home from a label has no address to compare. */
     public boolean isOn(@Nullable String otherHostname, @Nullable String otherAddress) {
       return hostname.equals(otherHostname) && (isNamed() || address.equals(otherAddress));
     }
@@ -76,7 +75,7 @@ public record SlotData(List<Home> homes, @Nullable Move move, long used) {
           source, volume, node, hostname, address, index, isRestored, earlier, movedFrom);
     }
 
-    /** Returns this home as one to which a move has brought the volume from another. */
+    /** Returns this home, marked as the target of a volume move from {@code old}. */
     public Home movedFrom(Home old) {
       return new Home(
           source,
@@ -90,7 +89,7 @@ public record SlotData(List<Home> homes, @Nullable Move move, long used) {
           List.of(old.node.value(), old.hostname));
     }
 
-    /** Returns this home as the successor of another one of its volume. */
+    /** Returns this home with the history that it inherits from the volume's previous home. */
     public Home after(Home old) {
       List<NodeId> others =
           Stream.concat(Stream.of(old.node), old.earlier.stream())
@@ -111,33 +110,30 @@ public record SlotData(List<Home> homes, @Nullable Move move, long used) {
   }
 
   /**
-   * The index of an assignment away from the data, or of a return to an older copy, and its node.
+   * The slot's assignment to a node without its data, or with an older copy, at event index.
    *
-   * @param undo the homes before, while the update whose constraints moved the slot may still fail
+   * @param undo the previous homes, as long as the update that moved the slot can still roll back
    */
   public record Move(long index, NodeId to, List<Home> undo) {
-    /** Copies the list. */
     public Move {
       undo = List.copyOf(undo);
     }
   }
 
-  /** Returns the homes of these volumes, the last used first. */
+  /** Returns the homes of these volumes, most recently used first. */
   public List<Home> of(Collection<String> sources) {
     return homes.stream().filter(home -> sources.contains(home.source())).toList();
   }
 
-  /** Returns these data with another last move. */
   public SlotData with(@Nullable Move last) {
     return new SlotData(homes, last, used);
   }
 
-  /** Returns these data of a slot that had a task at this index. */
   public SlotData usedAt(long index) {
     return new SlotData(homes, move, Math.max(used, index));
   }
 
-  /** Returns these data with a move that no rollback takes back any more. */
+  /** Returns a copy in which the last move is final and can no longer be rolled back. */
   public SlotData settled() {
     return new SlotData(
         homes.stream().map(home -> home.with(home.writer(), false)).toList(),
@@ -145,7 +141,7 @@ public record SlotData(List<Home> homes, @Nullable Move move, long used) {
         used);
   }
 
-  /** Returns these data after the rollback with this index. */
+  /** Returns a copy with the previous homes restored by the rollback at this event index. */
   public SlotData rolledBack(long index) {
     if (move == null || move.undo().isEmpty()) {
       return this;

@@ -2,15 +2,11 @@ package io.skep.model;
 
 import java.util.Optional;
 
-/**
- * The Docker Engine from Ubuntu's snap. Its {@code docker} command may open only its own socket.
- */
+/** Detects the unsupported snap build of Docker, whose client can open only its own socket. */
 public final class SnapEngine {
   private SnapEngine() {}
 
-  /**
-   * Returns why an engine with this {@code DockerRootDir} cannot be used; empty if it is no snap.
-   */
+  /** Returns an error if an engine's {@code DockerRootDir} belongs to the snap; else empty. */
   public static Optional<String> refusal(String rootDirectory) {
     return Optional.of(rootDirectory)
         .filter(root -> root.startsWith("/var/snap/"))

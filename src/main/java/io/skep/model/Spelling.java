@@ -5,14 +5,14 @@ import java.util.Comparator;
 import java.util.Locale;
 import java.util.Optional;
 
-/** Finds the name that a mistyped one was meant to be. */
+/** Suggests the intended name for a mistyped one. */
 public final class Spelling {
   private static final int MOST_SLIPS = 2;
   private static final int LETTERS_PER_SLIP = 4;
 
   private Spelling() {}
 
-  /** Returns the nearest known name, if it is at most two slips away, or one for a short name. */
+  /** Returns the closest known name within two edits, or within one for a short name. */
   public static Optional<String> meant(String typed, Collection<String> known) {
     return known.stream()
         .filter(name -> Math.abs(name.length() - typed.length()) <= MOST_SLIPS)
@@ -22,7 +22,7 @@ public final class Spelling {
         .min(Comparator.comparingInt(name -> slips(typed, name)));
   }
 
-  /** Counts letters that are added, dropped, changed or swapped, whatever their case. */
+  /** Counts insertions, deletions, substitutions and transpositions, ignoring case. */
   private static int slips(String typed, String name) {
     char[] from = typed.toLowerCase(Locale.ROOT).toCharArray();
     char[] to = name.toLowerCase(Locale.ROOT).toCharArray();

@@ -6,7 +6,6 @@ import java.util.Objects;
 
 /** The id of a subscription to events: 25 characters of base 36, as for Docker's objects. */
 public record SubscriptionId(@JsonValue String value) implements Comparable<SubscriptionId> {
-  /** Refuses an empty id. */
   @JsonCreator
   public SubscriptionId {
     Objects.requireNonNull(value, "value");

@@ -1,6 +1,6 @@
 package io.skep.model;
 
-/** The header of {@code /_ping} by which a manager names its swarm. */
+/** The {@code /_ping} response header in which a manager reports the ID of its swarm. */
 public final class SwarmHeader {
   public static final String NAME = "Skep-Swarm-Id";
 

@@ -6,7 +6,6 @@ import java.util.Objects;
 
 /** The id of a task: 25 characters of base 36, as Docker writes it. */
 public record TaskId(@JsonValue String value) implements Comparable<TaskId> {
-  /** Refuses an empty id. */
   @JsonCreator
   public TaskId {
     Objects.requireNonNull(value, "value");

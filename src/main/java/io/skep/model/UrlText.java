@@ -3,7 +3,7 @@ package io.skep.model;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 
-/** Puts text into URLs. */
+/** Escapes text for use in URLs. */
 public final class UrlText {
   private UrlText() {}
 

@@ -6,7 +6,6 @@ import java.util.Objects;
 
 /** The id of a cluster volume: 25 characters of base 36, as for Docker's objects. */
 public record VolumeId(@JsonValue String value) implements Comparable<VolumeId> {
-  /** Refuses an empty id. */
   @JsonCreator
   public VolumeId {
     Objects.requireNonNull(value, "value");

@@ -19,9 +19,9 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** Answers the question for an undo if it names a deployment, which is taken back in one step. */
+/** Plans the undo of a deployment (one {@code skep deploy}), which takes a single request. */
 record DeploymentUndo(ActiveSwarm swarm, SwarmView now, ApiRequest request, StackHistory stacks) {
-  /** Returns the answer; empty if no deployment is named. */
+  /** Returns the undo plan as JSON; empty if the query names no deployment. */
   Optional<ObjectNode> plan() {
     List<String> ids = request.query().all("request");
     List<String> names = request.query().all("stack");
@@ -43,9 +43,9 @@ record DeploymentUndo(ActiveSwarm swarm, SwarmView now, ApiRequest request, Stac
   }
 
   /**
-   * Returns the last deployment, unless Docker's client came after it. One that was taken back
-   * counts too, or an undo after a failure would go back one release too far. A restart leaves
-   * nothing to undo.
+   * Returns the stack's newest deployment, unless a Docker CLI command has changed the stack since.
+   * A rolled-back deployment counts too, so that an undo after a failure does not go back one
+   * release too far. Restarts are skipped, because they leave nothing to undo.
    */
   private Optional<FoundDeployment> lastOf(String stack) {
     Deployments all = now.shared().deployments();
@@ -66,7 +66,10 @@ record DeploymentUndo(ActiveSwarm swarm, SwarmView now, ApiRequest request, Stac
         .flatMap(id -> withId(id.value()));
   }
 
-  /** A command that scales every service may have been a {@code docker stack deploy}. */
+  /**
+   * Whether the command only scaled services, and not all of the stack's services. A command that
+   * scales all of them may have been a {@code docker stack deploy}.
+   */
   private boolean isScaling(StackCommand command) {
     long services =
         now.services().values().stream()
@@ -76,7 +79,7 @@ record DeploymentUndo(ActiveSwarm swarm, SwarmView now, ApiRequest request, Stac
     return command.requests().size() < services && stacks.onlyScales(command);
   }
 
-  /** The dry run of the step has the details, under the rights that the step takes. */
+  /** Returns a one-step plan without details; the client gets those from the step's dry run. */
   private ObjectNode json(FoundDeployment found) {
     ObjectNode json = Json.object();
     json.putArray("steps")

@@ -15,12 +15,13 @@ import java.util.Optional;
 import java.util.function.Predicate;
 
 /**
- * Finds the commands for stacks that a client may see, from the end of the log on. Reads from disk.
+ * Searches the event log on disk, newest page first, for stack commands: the groups of requests
+ * that one {@code docker stack deploy} or {@code docker stack rm} sent.
  *
- * @param last the index of the newest event
+ * @param sight restricts the search to the events that the client may see
  */
 record StackHistory(SwarmHistory history, EventSight sight, long last) {
-  /** Returns the commands that ended at a time or later. */
+  /** Returns the commands that ended at or after the given time. */
   List<StackCommand> since(Instant time) {
     List<StackRequest> found = new ArrayList<>();
     for (long until = last; until > history.archived(); until -= SwarmHistory.PAGE) {
@@ -34,12 +35,12 @@ record StackHistory(SwarmHistory history, EventSight sight, long last) {
         .toList();
   }
 
-  /** Returns the newest of a stack's commands that is wanted. */
+  /** Returns the stack's newest command that matches the filter. */
   Optional<StackCommand> newest(String stack, Predicate<StackCommand> wanted) {
     return newest(stack, wanted, 0);
   }
 
-  /** The same among those that ended after the event with an index. */
+  /** Returns the newest matching command, if it ended after the event at {@code afterIndex}. */
   Optional<StackCommand> newest(String stack, Predicate<StackCommand> wanted, long after) {
     List<StackRequest> found = new ArrayList<>();
     for (long until = last;
@@ -56,16 +57,14 @@ record StackHistory(SwarmHistory history, EventSight sight, long last) {
         .filter(command -> command.requests().getLast().index() > after);
   }
 
-  /** Whether a command has done more than to repeat specs. */
+  /** Whether any request of the command changed an object, rather than resending its spec. */
   boolean changesSomething(StackCommand command) {
     return command.requests().stream()
         .map(request -> history.after(request.index() - 1, 1).getFirst())
         .anyMatch(event -> !StackRequest.specIn(event).equals(lastSpec(event)));
   }
 
-  /**
-   * Whether each of its requests has only scaled a service, as {@code docker service scale} does.
-   */
+  /** Whether every request only scaled a service, as {@code docker service scale} does. */
   boolean onlyScales(StackCommand command) {
     return command.requests().stream()
         .map(request -> history.after(request.index() - 1, 1).getFirst())
@@ -77,12 +76,15 @@ record StackHistory(SwarmHistory history, EventSight sight, long last) {
                     && before.withMode(next.mode()).equals(next));
   }
 
-  /** Whether no earlier request can belong to the same command as those that were found. */
+  /** Whether the search has gone back far enough to have all requests of the commands found. */
   private static boolean isWhole(List<StackRequest> found, Instant reached) {
     return found.isEmpty() || reached.isBefore(found.getFirst().time().minus(StackCommand.PAUSE));
   }
 
-  /** Puts the requests of the page that ends at an index in front; returns when it began. */
+  /**
+   * Prepends the stack requests of the log page that ends at index {@code until} to {@code found}.
+   * Returns the time of the page's first event.
+   */
   private Instant readPage(long until, Predicate<String> stacks, List<StackRequest> found) {
     List<StackRequest> here = new ArrayList<>();
     Instant began = Instant.MAX;
@@ -102,7 +104,7 @@ record StackHistory(SwarmHistory history, EventSight sight, long last) {
     return began;
   }
 
-  /** Returns the spec that an object had before an event. */
+  /** Returns the spec that the event's object had before the event. */
   private Optional<Record> lastSpec(LoggedEvent event) {
     EntityEvents events = history.eventsOf(event.persistenceId());
     return events

@@ -9,11 +9,7 @@ import io.skep.model.json.SpecJson;
 import io.skep.model.spec.NetworkRequest;
 import io.skep.model.spec.NetworkSpec;
 
-/**
- * The request of Docker's API that does a step.
- *
- * @param body missing if the request has none
- */
+/** The Docker API request for one step of an undo plan. Without a body, it has a MissingNode. */
 record StepRequest(String method, String path, JsonNode body) {
   static StepRequest of(Step step) {
     String objects = "/" + step.kind() + "s";

@@ -32,18 +32,16 @@ import java.util.TreeSet;
 import java.util.concurrent.CompletionStage;
 
 /**
- * {@code GET /skep/v1/undo?request=ID} or {@code ?stack=NAME}: the requests that take back what
- * earlier ones changed. The client sends them, so they are checked and logged like all others.
+ * {@code GET /skep/v1/undo?request=ID} or {@code ?stack=NAME}: returns the requests that would undo
+ * earlier ones. The client sends them itself, so they are authorized and logged as usual.
  */
 public final class UndoRoutes {
   private final Gate gate;
 
-  /** Creates the routes. */
   public UndoRoutes(Gate gate) {
     this.gate = gate;
   }
 
-  /** Adds the routes to the table. */
   public Router.Builder addTo(Router.Builder routes) {
     return routes.get("/skep/v1/undo", gate.reading(this::plan));
   }
@@ -118,7 +116,7 @@ public final class UndoRoutes {
     return json;
   }
 
-  /** Finds the commands for stacks that the client has named, by their stack or by their id. */
+  /** Finds the {@code docker stack} commands that the query names by stack or by command ID. */
   private static List<StackCommand> commands(Query query, StackHistory stacks, SwarmView now) {
     List<StackCommand> commands = new ArrayList<>();
     for (String stack : query.all("stack")) {
@@ -160,8 +158,9 @@ public final class UndoRoutes {
   }
 
   /**
-   * Finds the indexes of what a request did itself, from the end of the log on, as changes are
-   * mostly taken back soon. The events of a request are close to each other.
+   * Returns the indexes of the events that a request caused directly. Searches from the end of the
+   * log, because most undos concern recent changes. Stops at the first page without a match after
+   * one with a match, because a request's events are close together.
    */
   private static List<Long> eventsOf(SwarmHistory history, long last, String id) {
     List<Long> found = new ArrayList<>();
@@ -180,7 +179,7 @@ public final class UndoRoutes {
     return found;
   }
 
-  /** Those of a request after one index and up to another. Pages of large events are short. */
+  /** Returns the indexes of a request's events in (from, until], which may take several reads. */
   private static List<Long> between(SwarmHistory history, long from, long until, String id) {
     List<Long> found = new ArrayList<>();
     for (long read = from; read < until; ) {

@@ -7,11 +7,14 @@ import io.skep.model.spec.PayloadSpec;
 import java.util.ArrayList;
 import java.util.List;
 
-/** A client may remove a secret with a driver that it cannot create again, or label as before. */
+/**
+ * Checks that the client may carry out the undo steps for secrets that have a driver. Re-creating
+ * or relabelling such a secret needs {@code privileged:secret}, though removing it did not.
+ */
 final class UndoneSecrets {
   private UndoneSecrets() {}
 
-  /** Returns the plan with a conflict for each such step, so that none of the others is done. */
+  /** Adds a conflict for each forbidden step, so that the client runs no part of the plan. */
   static UndoPlan checked(UndoPlan plan, Rights rights) {
     List<String> conflicts = new ArrayList<>(plan.conflicts());
     for (UndoPlan.Step step : plan.steps()) {

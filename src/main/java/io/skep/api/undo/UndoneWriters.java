@@ -11,11 +11,14 @@ import io.skep.state.SwarmView;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Holds the undo of ordinary requests to the rule of deployments about {@link SecondWriters}. */
+/**
+ * Checks whether an undo would make a service write to the storage of another running service, by
+ * the same rule as for deployments ({@link SecondWriters}).
+ */
 final class UndoneWriters {
   private UndoneWriters() {}
 
-  /** Returns the plan with the findings about the services that a client can read. */
+  /** Returns the plan with added conflicts and notes about the services the client may read. */
   static UndoPlan checked(UndoPlan plan, SwarmView readable) {
     List<String> conflicts = new ArrayList<>(plan.conflicts());
     List<String> notes = new ArrayList<>(plan.notes());

@@ -1,4 +1,4 @@
-/** Takes back what earlier requests changed. */
+/** The API that plans how to undo the changes of earlier requests. */
 @NullMarked
 package io.skep.api.undo;
 

@@ -33,9 +33,9 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.pcollections.HashTreePMap;
 
-/** The deploys and failures since a time. */
+/** Collects the markers on a usage chart: the deploys and task failures since the chart's start. */
 final class ChartMarks {
-  /** Of each kind, so that a crash loop does not hide the deploy that caused it. */
+  /** Applies to each kind separately, so that a crash loop cannot hide the deploy behind it. */
   private static final int MOST = 300;
 
   private final SwarmView view;
@@ -49,8 +49,9 @@ final class ChartMarks {
   }
 
   /**
-   * Marks the changes of a service, and its failures, also those whose tasks are gone. A periodic
-   * service gets no marks for the latter, as most of its restarts are no failures.
+   * Marks a service's spec changes and task failures. Failures of tasks that are already deleted
+   * come from the restart history, except for a periodic service, whose restarts are mostly not
+   * failures.
    */
   ChartMarks ofService(ServiceId id, EntityEvents events) {
     markDeploys(events);
@@ -60,7 +61,7 @@ final class ChartMarks {
     }
     for (Task task : tasks) {
       if (task.replaces() != null && view.task(task.replaces()).isPresent()) {
-        failures.remove(task.createdAt()); // The task that it replaced tells more.
+        failures.remove(task.createdAt()); // The replaced task gives a more detailed mark.
       }
     }
     tasks.forEach(this::markFailure);
@@ -108,7 +109,7 @@ final class ChartMarks {
     }
   }
 
-  /** Marks what has happened to the tasks of these services on a node. */
+  /** Marks the failures and rolling updates of the given services' tasks on a node. */
   ChartMarks ofNode(NodeId id, Set<String> services) {
     for (Task task : tasks(view.tasksOn(id))) {
       if (services.contains(task.serviceId().value())) {
@@ -136,7 +137,7 @@ final class ChartMarks {
     }
   }
 
-  /** Returns the text of an event's mark; empty if it gets none. */
+  /** Returns the text of an event's deploy mark; empty if the event gets no mark. */
   private String deploy(Object event, @Nullable ServiceSpec old) {
     return switch (event) {
       case ServiceEvent.ServiceCreated _ -> "created";
@@ -147,7 +148,10 @@ final class ChartMarks {
     };
   }
 
-  /** Names the new image, or else the fields. The old values may be another team's. */
+  /**
+   * Returns the new image, or else the names of the changed fields. Leaves out the old values,
+   * because the service may have belonged to another team then.
+   */
   private String changed(@Nullable ServiceSpec old, ServiceSpec spec) {
     List<String> fields =
         old == null || !old.image().equals(spec.image())

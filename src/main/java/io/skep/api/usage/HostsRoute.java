@@ -32,16 +32,11 @@ import java.util.concurrent.Executor;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
-/**
- * {@code GET /skep/v1/hosts}: the load, memory and disks of each node, or since when it is down.
- *
- * @param threads may block
- */
+/** {@code GET /skep/v1/hosts}: each node's load, memory and disks, or since when it is down. */
 public record HostsRoute(
     Gate gate, UsageQuestions questions, Function<Principal, Rights> rights, Executor threads) {
   private static final int MOST_ASKED = 1_000;
 
-  /** Adds the route to the table. */
   public void addTo(Router.Builder routes) {
     routes.get("/skep/v1/hosts", gate.viewing(gate.ofView(this::answer)));
   }

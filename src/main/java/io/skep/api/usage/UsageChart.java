@@ -19,14 +19,14 @@ import java.util.TreeMap;
 import java.util.function.Function;
 
 /**
- * The time axis of a chart, in milliseconds, and the JSON of what is drawn over it.
+ * The time axis of a usage chart, and the JSON of its data. All times are in milliseconds.
  *
- * @param end of the last step, which has not ended yet
+ * @param end the end of the last step, which is still in progress
  */
 record UsageChart(long now, long end, long step, int points) {
   private static final int MOST_POINTS = 240;
 
-  /** Returns the axis of the time up to now. Its steps are the same in each request. */
+  /** Returns the axis for the span up to now. Steps are aligned, so repeated requests agree. */
   static UsageChart of(Instant now, Duration span, Duration interval) {
     long step =
         interval.toMillis() * Math.ceilDiv(span.toMillis(), MOST_POINTS * interval.toMillis());
@@ -45,7 +45,7 @@ record UsageChart(long now, long end, long step, int points) {
     return new AgentQuestion.ReadUsage(services, slots, now, end, step, points);
   }
 
-  /** Returns the times, the total, and the nodes that have not reported. */
+  /** Returns the timestamps, the summed usage, and the nodes that did not report. */
   ObjectNode json(SwarmView view, Map<String, AgentAnswer> answers) {
     ObjectNode json =
         Json.object().put("from", from().toEpochMilli()).put("to", end).put("step", step);
@@ -75,7 +75,7 @@ record UsageChart(long now, long end, long step, int points) {
     return json;
   }
 
-  /** Adds the arrays {@code cpu} and {@code memory}, with null where no part has a value. */
+  /** Adds the arrays {@code cpu} and {@code memory}: the sum of the parts per step, or null. */
   void putSum(ObjectNode json, List<UsageReport.Points> parts) {
     ArrayNode cpu = json.putArray("cpu");
     ArrayNode memory = json.putArray("memory");

@@ -24,31 +24,33 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
 
-/** Asks nodes what they and their tasks have used. Any manager may; the leader has the sessions. */
+/**
+ * Queries nodes for their resource usage and that of their tasks. Works on any manager: queries go
+ * through the leader, which holds the agents' sessions.
+ */
 public final class UsageQuestions {
   private static final String PATH = InternalRequest.PREFIX + "usage";
   private static final Duration PATIENCE = Duration.ofSeconds(3);
 
   private record Asked(List<NodeId> nodes, AgentQuestion question) {}
 
-  /** The answers, by the ids of the nodes. */
+  /** The agents' responses, by node ID. */
   record Answers(Map<String, AgentAnswer> nodes) {}
 
   private final Gate gate;
   private final Supplier<AgentQuestions> agents;
 
-  /** Creates it with this manager's way to the agents. */
   public UsageQuestions(Gate gate, Supplier<AgentQuestions> agents) {
     this.gate = gate;
     this.agents = agents;
   }
 
-  /** Adds the route at which other managers ask the leader. */
+  /** Adds the internal route through which other managers forward queries to the leader. */
   public void addTo(Router.Builder routes) {
     routes.post(PATH, gate.leading(this::askAgents));
   }
 
-  /** Never fails: a node without a report has an {@link AgentAnswer.Unable}. */
+  /** Queries the nodes. Never fails: a node with no report maps to {@link AgentAnswer.Unable}. */
   CompletionStage<Answers> ask(List<NodeId> nodes, AgentQuestion question) {
     return InternalRequest.ask(
             gate,

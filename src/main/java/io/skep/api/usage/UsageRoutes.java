@@ -49,11 +49,10 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * {@code GET /skep/v1/services/{id}/usage} and {@code GET /skep/v1/nodes/{id}/usage}. Managers keep
- * no samples: they ask the nodes when a client asks.
+ * {@code GET /skep/v1/services/{id}/usage} and {@code GET /skep/v1/nodes/{id}/usage}: CPU and
+ * memory charts. Managers store no samples, but query the nodes for each request.
  *
- * @param interval between two samples on this manager, and so the shortest step
- * @param threads may block
+ * @param interval this manager's sampling interval, which is a chart's shortest step
  */
 public record UsageRoutes(
     Gate gate,
@@ -63,10 +62,9 @@ public record UsageRoutes(
     Executor threads) {
   private static final int MOST_SERIES = 40;
 
-  /** In larger swarms, only the nodes are asked on which the view has tasks of the service. */
+  /** Up to this swarm size, all nodes are queried; above it, only those with relevant tasks. */
   private static final int FEW_NODES = 20;
 
-  /** Adds the routes to the table. */
   public void addTo(Router.Builder routes) {
     routes
         .get("/skep/v1/services/{id}/usage", gate.viewing(this::ofService))
@@ -216,7 +214,7 @@ public record UsageRoutes(
             threads);
   }
 
-  /** Returns the names of the services that a client may read, by their ids. */
+  /** Returns the names of the services that the client may read, by service ID. */
   private static Map<String, String> readable(SwarmView view, Rights rights) {
     Map<String, String> names = new TreeMap<>();
     view.services()

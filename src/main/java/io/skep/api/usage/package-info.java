@@ -1,4 +1,4 @@
-/** The routes for charts of processor and memory. */
+/** The API routes for charts of CPU and memory usage. */
 @NullMarked
 package io.skep.api.usage;
 

@@ -30,9 +30,11 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
-/** {@code POST /skep/v1/volumes/{id}/release}: takes a volume from nodes that cannot give it up. */
+/**
+ * {@code POST /skep/v1/volumes/{id}/release}: forces a cluster volume off nodes that cannot confirm
+ * the unmount, such as nodes that are down.
+ */
 public record ReleaseRoute(Gate gate, Idempotency keyed) {
-  /** Adds the route to the table. */
   public void addTo(Router.Builder routes) {
     Handler release = Mutations.ofObject(gate, EntityKind.VOLUME, ReleaseRoute::release);
     routes.post("/skep/v1/volumes/{id}/release", gate.leading(keyed.once(release)));
@@ -75,7 +77,7 @@ public record ReleaseRoute(Gate gate, Idempotency keyed) {
     ErrorResponses.requireDone(result);
   }
 
-  /** A misspelt node would mean all that are down, so nothing unknown is taken. */
+  /** Rejects unknown fields, because a misspelt "node" would select all nodes that are down. */
   private static JsonNode read(ApiRequest request) {
     JsonNode body = request.jsonOrEmpty();
     if (!body.isObject() || !body.propertyStream().allMatch(ReleaseRoute::isKnown)) {

@@ -26,37 +26,33 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
-/** The changes of cluster volumes, which run on the leader. */
+/** Handles the requests that create, update or remove cluster volumes. They run on the leader. */
 public record VolumeChanges(Gate gate, Idempotency keyed) {
 
-  /** The body of an update, of which only the availability counts. */
+  /** The body of an update request. Only the availability can be changed. */
   @DockerJson
   record Update(@Nullable Spec spec) {
     @DockerJson
     record Spec(@Nullable String availability) {}
   }
 
-  /** Creates them with how long the response to an {@code Idempotency-Key} is remembered. */
   public VolumeChanges(Gate gate, Duration keyMemory) {
     this(gate, new Idempotency(gate, keyMemory));
   }
 
-  /** Reads the body of an update; empty if it asks for no availability. */
   public static Optional<String> availability(ApiRequest request) {
     return Optional.ofNullable(DockerMapper.read(request.jsonOrEmpty(), Update.class).spec())
         .map(Update.Spec::availability)
         .filter(word -> !word.isEmpty());
   }
 
-  /**
-   * Returns a new volume with the ids of its secrets; throws {@link ApiException} if it is invalid.
-   */
+  /** Validates a new spec, or throws {@link ApiException}, and resolves its secrets to IDs. */
   public static VolumeSpec checked(SwarmView view, VolumeSpec sent) {
     ErrorResponses.require(VolumeSpecs.check(sent));
     return VolumeRules.resolved(view, sent);
   }
 
-  /** Adds them for requests that other managers forward. */
+  /** Adds the routes that receive requests forwarded by other managers. */
   public void addTo(Router.Builder routes) {
     routes
         .post("/volumes/create", creating())

@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
 final class VolumeJson {
   private VolumeJson() {}
 
-  /** Encodes one. Swarm leaves {@code Status} out; here it says what is wrong, if anything is. */
+  /** Encodes a volume. Swarm omits {@code Status}; here it lists the volume's problems, if any. */
   static ObjectNode of(SwarmView view, VolumeId id) {
     Versioned<Volume> entry = Objects.requireNonNull(view.shared().volumes().all().get(id));
     Volume volume = entry.value();

@@ -21,12 +21,12 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Predicate;
 
-/** Finds the cluster volumes that a client names or selects. */
+/** Finds cluster volumes by name, by ID, or by the filters of a list request. */
 public final class VolumeLookup {
   private VolumeLookup() {}
 
   /**
-   * Finds one by its id, its name in any case, or the start of its id.
+   * Finds a volume by its ID, its name (ignoring case), or a prefix of its ID.
    *
    * @throws ApiException 404 if there is none, 400 if several match
    */
@@ -52,14 +52,14 @@ public final class VolumeLookup {
         (_, volume) -> volume.name().equalsIgnoreCase(asked));
   }
 
-  /** Whether a list may show the volume to its client. */
+  /** Whether the client of the request may see the volume in a list. */
   static boolean isShown(Volume volume, ApiRequest request) {
     return request
         .shown()
         .allow(new Action(Verb.READ, Kind.CLUSTER_VOLUME, volume.spec().labels()));
   }
 
-  /** Whether {@link #find} would find any. */
+  /** Whether {@link #find} would match at least one volume. */
   static boolean knows(SwarmView view, String asked) {
     return view.shared().volumes().names().entrySet().stream()
         .anyMatch(
@@ -67,8 +67,9 @@ public final class VolumeLookup {
   }
 
   /**
-   * Returns those that pass the filters of a list, by name. Swarm applies none, so a script that
-   * removes what a filter has listed would destroy them all. For the same reason none is dangling.
+   * Returns the volumes that match the list filters, sorted by name. Swarm ignores filters here, so
+   * a script that removes the listed volumes would destroy all of them. To protect them from such
+   * scripts, cluster volumes also never count as dangling.
    */
   static List<VolumeId> selected(SwarmView view, FilterSet filters) {
     Volumes volumes = view.shared().volumes();
@@ -87,7 +88,7 @@ public final class VolumeLookup {
         && any(filters.of("name"), part -> hasPart(spec.name(), part));
   }
 
-  /** The engine takes a regular expression; of that, only the anchors count here. */
+  /** Matches a name filter. Of the engine's regular expressions, only ^ and $ are supported. */
   private static boolean hasPart(String name, String part) {
     return ("^" + name + "$").contains(part);
   }

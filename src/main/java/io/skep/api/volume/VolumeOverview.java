@@ -38,9 +38,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 
-/** {@code GET /skep/v1/volumes}: the cluster volumes, with their nodes, users and problems. */
+/** {@code GET /skep/v1/volumes}: the cluster volumes, with their nodes, services and problems. */
 public record VolumeOverview(Gate gate) {
-  /** Adds the route to the table. */
   public void addTo(Router.Builder routes) {
     routes.get("/skep/v1/volumes", LimitedReads.reading(gate, gate.ofView(VolumeOverview::list)));
   }
@@ -67,7 +66,7 @@ public record VolumeOverview(Gate gate) {
     return CompletableFuture.completedFuture(ApiResponse.json(200, json));
   }
 
-  /** Returns the readable services whose mounts select each volume, by name. */
+  /** Returns, for each volume, the services that mount it and that the client may read. */
   private static Map<VolumeId, Set<ServiceId>> users(SwarmView view, Rights rights) {
     Map<VolumeId, Set<ServiceId>> users = new HashMap<>();
     for (ServiceId service : new TreeMap<>(view.serviceNames()).values()) {

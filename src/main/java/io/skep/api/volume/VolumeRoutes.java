@@ -28,19 +28,16 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 
-/** Docker's routes for volumes, whose requests have got their {@link VolumeScope}. */
+/**
+ * Docker's {@code /volumes} routes. A request goes to the cluster volumes or to the local engine,
+ * as {@link VolumeScope} has decided beforehand.
+ */
 public final class VolumeRoutes {
   private final LocalVolumeRequests local;
   private final SwarmLifecycle lifecycle;
   private final Gate gate;
   private final VolumeChanges changes;
 
-  /**
-   * Creates the routes.
-   *
-   * @param keyMemory how long the response to a request with an {@code Idempotency-Key} is
-   *     remembered
-   */
   public VolumeRoutes(EngineProxy engineProxy, SwarmLifecycle lifecycle, Duration keyMemory) {
     this.local = new LocalVolumeRequests(engineProxy);
     this.lifecycle = lifecycle;
@@ -48,7 +45,7 @@ public final class VolumeRoutes {
     this.changes = new VolumeChanges(gate, keyMemory);
   }
 
-  /** Adds the routes; a function wraps the handler that removes a volume of the engine. */
+  /** Adds the routes. The operator decorates the handler that removes a local volume. */
   public void addTo(Router.Builder routes, UnaryOperator<Handler> removing) {
     routes
         .get("/volumes", either(this::list, local::answer))
@@ -64,7 +61,7 @@ public final class VolumeRoutes {
         (VolumeScope.isCluster(request.headers()) ? ofCluster : ofEngine).handle(request);
   }
 
-  /** Where a cluster volume might have been meant, a missing one has Swarm's message. */
+  /** Forwards to the engine. A 404 gets Swarm's message if a cluster volume could be meant. */
   private CompletionStage<ApiResponse> ofEngine(ApiRequest request) {
     boolean mayBeCluster =
         VolumeScope.isRecent(request.version()) && lifecycle.manager().isPresent();
@@ -84,7 +81,7 @@ public final class VolumeRoutes {
         : wholeList(request);
   }
 
-  /** Completes with why this manager's view may be outdated; empty if it is not. */
+  /** Waits until this manager's view is current; completes with the failure, or empty if none. */
   private CompletionStage<Optional<Throwable>> caughtUp(ApiRequest request) {
     return gate.upToDate(request)
         .handle(

@@ -20,22 +20,21 @@ import java.util.List;
 import org.apache.pekko.util.ByteString;
 
 /**
- * Decides once whether a request to Docker's routes is about local volumes or cluster volumes, so
- * that its rights, its record and its handler agree. A local volume comes before a cluster volume
- * of its name; workers and clients before API 1.42 see only local ones.
+ * Decides once whether a {@code /volumes} request is about local volumes or cluster volumes, so
+ * that authorization, audit record and handler agree. A local volume takes precedence over a
+ * cluster volume of the same name. Workers and clients before API 1.42 see only local volumes.
  */
 public record VolumeScope(EngineProxy engine, SwarmLifecycle lifecycle) {
   private static final String HEADER = "X-Skep-Volume-Scope";
   private static final String CLUSTER = "cluster";
   private static final ApiVersion CLUSTER_VOLUMES = new ApiVersion(1, 42);
 
-  /** Whether this is a path of Docker's routes for volumes. */
   public static boolean concerns(RequestTarget target) {
     List<String> path = target.segments();
     return !path.isEmpty() && path.getFirst().equals("volumes");
   }
 
-  /** Whether {@link #decide} has taken the request with these headers for cluster volumes. */
+  /** Whether {@link #decide} has marked the request as being about cluster volumes. */
   public static boolean isCluster(Headers headers) {
     return headers.value(HEADER).filter(CLUSTER::equals).isPresent();
   }
@@ -45,9 +44,9 @@ public record VolumeScope(EngineProxy engine, SwarmLifecycle lifecycle) {
   }
 
   /**
-   * Notes the scope in the request, whatever its client has claimed. Blocks.
+   * Stores the scope in a request header, overwriting any value sent by the client. Blocks.
    *
-   * @param rights a client that may deal with only one kind of volume does not meet the other
+   * @param rights a client with rights to only one kind of volume is never routed to the other
    */
   public void decide(IncomingRequest request, Rights rights) throws IOException {
     request.setHeader(HEADER, isAboutCluster(request, rights) ? CLUSTER : "local");
@@ -61,7 +60,7 @@ public record VolumeScope(EngineProxy engine, SwarmLifecycle lifecycle) {
           case "POST" ->
               isRecent && path.getLast().equals("create") && hasClusterSpec(request.body());
           case "PUT" -> path.size() == 2;
-          // Engines have no record of their past.
+          // Only cluster volumes have a history, so a query about the past is for them.
           case "GET" ->
               AsOf.of(request.query(), request.head().headers()).isPresent()
                   || (isRecent && reaches(request, Verb.READ, rights));
@@ -70,7 +69,7 @@ public record VolumeScope(EngineProxy engine, SwarmLifecycle lifecycle) {
         };
   }
 
-  /** What is no JSON is the engine's to refuse. Go matches the names of fields in any case. */
+  /** Ignores the field's case, as Go does. Invalid JSON is left for the engine to reject. */
   private static boolean hasClusterSpec(ByteString body) {
     try {
       return Json.tree(body)
@@ -86,7 +85,7 @@ public record VolumeScope(EngineProxy engine, SwarmLifecycle lifecycle) {
     ActiveSwarm swarm = lifecycle.manager().orElse(null);
     boolean mayCluster = rights.allowSome(new Action(verb, Kind.CLUSTER_VOLUME));
     boolean mayLocal = rights.allow(new Action(verb, Kind.VOLUME));
-    // One who may do neither is told which right is missing, if the volume is no secret.
+    // A client with neither right but read access learns which cluster right is missing.
     boolean isTold = !mayLocal && rights.allow(new Action(Verb.READ, Kind.CLUSTER_VOLUME));
     if (swarm == null || !(mayCluster || isTold)) {
       return false;
@@ -101,13 +100,13 @@ public record VolumeScope(EngineProxy engine, SwarmLifecycle lifecycle) {
     }
     if (!VolumeLookup.knows(swarm.view().current(), asked)
         && !Gate.takesStale(request.head().headers())) {
-      // Without a leader, the engine's answer stands.
+      // The view may be stale, so catch up. Without a leader, the engine's 404 stands.
       Gate.upToDate(lifecycle).exceptionally(_ -> null).toCompletableFuture().join();
     }
     return VolumeLookup.knows(swarm.view().current(), asked);
   }
 
-  /** An engine that fails may have the volume, and then the cluster's must not go in its place. */
+  /** True only on a 404, so that an engine failure never redirects to a cluster volume. */
   private boolean engineLacks(String name) {
     return engine
         .get(ApiVersion.MAXIMUM, "/volumes/" + UrlText.encode(name))

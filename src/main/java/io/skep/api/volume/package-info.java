@@ -1,4 +1,4 @@
-/** Cluster volumes beside those of the local engine: routes and JSON. */
+/** The API routes and JSON for cluster (CSI) volumes, alongside the engine's local volumes. */
 @NullMarked
 package io.skep.api.volume;
 

@@ -29,7 +29,10 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.BiFunction;
 
-/** The body of a request. All methods throw {@link ApiException} 400 if it is malformed. */
+/**
+ * The body of a what-if request: a time range to replay, and the changes to simulate. All methods
+ * throw {@link ApiException} 400 if the body is malformed.
+ */
 record Question(JsonNode json) {
 
   AsOf from() {
@@ -38,7 +41,7 @@ record Question(JsonNode json) {
         .orElseThrow(() -> new ApiException(400, "from: missing (expected: an index or a time)"));
   }
 
-  /** Returns the end; empty if that is now. */
+  /** Returns the end of the time range; empty if the range extends to the current time. */
   Optional<AsOf> to() {
     return text("to").map(text -> AsOf.parse("to", text));
   }
@@ -48,9 +51,9 @@ record Question(JsonNode json) {
   }
 
   /**
-   * Returns the changes. Nodes and services may be named that exist at the start or now.
+   * Returns the changes to simulate. They may name nodes and services of either view.
    *
-   * @param version how services are written
+   * @param version the API version in which the service specs are written
    */
   Changes changes(SwarmView start, SwarmView now, ApiVersion version, Limits limits) {
     Set<NodeId> without = new HashSet<>();

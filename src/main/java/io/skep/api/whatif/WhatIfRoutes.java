@@ -16,27 +16,21 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 
 /**
- * {@code POST /skep/v1/what-if}: replays recorded time with another fleet or other specs, and
- * answers what would have been different. Nothing is written.
+ * {@code POST /skep/v1/what-if}: replays recorded history with other nodes or service specs, and
+ * reports what would have been different. Nothing is written.
  *
- * <p>The response is a stream of server-sent events: the progress, and at last the report or an
- * error. The work ends when the client disconnects.
+ * <p>The response is a stream of server-sent events: progress, then the report or an error. The
+ * simulation stops when the client disconnects.
  */
 public final class WhatIfRoutes {
   private final Gate gate;
   private final Executor reader;
 
-  /**
-   * Creates the routes.
-   *
-   * @param reader runs tasks that read from disk
-   */
   public WhatIfRoutes(Gate gate, Executor reader) {
     this.gate = gate;
     this.reader = reader;
   }
 
-  /** Adds the routes to the table. */
   public Router.Builder addTo(Router.Builder routes) {
     return routes.post("/skep/v1/what-if", gate.viewing(this::answer));
   }

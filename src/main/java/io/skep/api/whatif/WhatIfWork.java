@@ -30,8 +30,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A question that is being answered, on a thread of its own. There is one at a time, so that it
- * takes at most one processor and a bounded part of the memory from the swarm.
+ * A running what-if simulation, on its own thread. Only one runs at a time, so that simulations
+ * take at most one CPU and a bounded amount of memory from the manager.
  */
 final class WhatIfWork {
   private static final Logger LOG = LoggerFactory.getLogger(WhatIfWork.class);
@@ -60,7 +60,7 @@ final class WhatIfWork {
             .whenComplete((done, failure) -> ONE.release());
   }
 
-  /** Starts to answer; throws {@link ApiException} 429 if another question is being answered. */
+  /** Starts a simulation; throws {@link ApiException} 429 if another one is running. */
   static WhatIfWork start(RecordedTime time, Changes changes, Limits limits) {
     if (!ONE.tryAcquire()) {
       throw new ApiException(
@@ -82,7 +82,7 @@ final class WhatIfWork {
     }
   }
 
-  /** Returns server-sent events; the work ends when nobody reads them any more. */
+  /** Returns server-sent events with progress and result. Ending the stream cancels the run. */
   Source<ByteString, NotUsed> progress() {
     return Source.unfoldAsync(
             false,

@@ -1,4 +1,4 @@
-/** Answers what would have been different with another fleet or other specs. */
+/** The what-if API: replays recorded history with other nodes or service specs. */
 @NullMarked
 package io.skep.api.whatif;
 

@@ -4,10 +4,9 @@ import io.skep.model.NetworkId;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An address in a network, held by a service or a task.
+ * An IP address in a network, held by a service or a task.
  *
- * @param address with the prefix length of its subnet, such as {@code 10.0.1.5/24}; null in a
- *     network that each engine has by itself
+ * @param address in CIDR form, such as {@code 10.0.1.5/24}; null in a node-local network
  */
 public record AllocatedAddress(NetworkId network, @Nullable String address) {
   /** Returns the address without the prefix length; empty if there is none. */

@@ -8,12 +8,12 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A container in a network of the swarm that does not belong to a task.
+ * A standalone container (one without a task) that is attached to a swarm network.
  *
- * @param container its id, or the key that its node has given it before it had one
- * @param aliases its other names in the network
- * @param address with the prefix length of its subnet; null if it has not been decided
- * @param observed null until its node has reported it
+ * @param container its ID, or the key that its node assigned before the container had an ID
+ * @param aliases its other DNS names in the network
+ * @param address in CIDR form; null until allocated
+ * @param observed null until its node has reported the container
  */
 public record ContainerEndpoint(
     String container,
@@ -22,28 +22,25 @@ public record ContainerEndpoint(
     @JsonInclude(JsonInclude.Include.NON_EMPTY) List<String> aliases,
     @Nullable String address,
     @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable ObservedContainer observed) {
-  /** Copies the list. */
   public ContainerEndpoint {
     aliases = aliases == null ? List.of() : List.copyOf(aliases);
   }
 
-  /** A container that its node has not reported yet. */
+  /** Creates the endpoint of a container that its node has not reported yet. */
   public ContainerEndpoint(
       String container, NodeId node, String name, List<String> aliases, @Nullable String address) {
     this(container, node, name, aliases, address, null);
   }
 
-  /** Returns the same container as its node has seen it. */
   public ContainerEndpoint as(ObservedContainer seen) {
     return new ContainerEndpoint(container, node, seen.name(), aliases, address, seen);
   }
 
-  /** Returns the same container with this address. */
   public ContainerEndpoint at(String decided) {
     return new ContainerEndpoint(container, node, name, aliases, decided, observed);
   }
 
-  /** Whether it runs, or has not been reported and may be about to start. */
+  /** Whether the container runs, or has not been reported yet and may be about to start. */
   public boolean mayRun() {
     return observed == null || observed.running();
   }

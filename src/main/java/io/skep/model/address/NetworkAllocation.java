@@ -5,18 +5,17 @@ import io.skep.model.spec.NetworkSpec.IpamPool;
 import java.util.List;
 
 /**
- * What the swarm allocated to an overlay network when it was created.
+ * The subnets and VXLAN IDs that the swarm allocated to an overlay network at its creation.
  *
  * @param pools its subnets, each with a gateway
  * @param vxlans the VXLAN network identifier of each subnet; the first one carries the traffic
- * @param hostMtu the smallest MTU of the hosts at that time; 0 before format 4, when the option for
- *     the MTU was that of the containers
+ * @param hostMtu the smallest MTU of the hosts at that time; 0 before storage format 4, in which
+ *     case the network's MTU option gives the containers' MTU directly
  */
 public record NetworkAllocation(
     List<IpamPool> pools,
     List<Long> vxlans,
     @JsonInclude(JsonInclude.Include.NON_DEFAULT) int hostMtu) {
-  /** Copies the lists. */
   public NetworkAllocation {
     pools = List.copyOf(pools);
     vxlans = List.copyOf(vxlans);

@@ -17,16 +17,15 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The labels of a service that limit the addresses on which its ports are published. A label that
- * cannot be understood closes its ports, so that none is open wider than its author meant.
+ * The service labels that restrict the host addresses on which ports are published. An invalid
+ * label closes its ports, so that no port is exposed more widely than intended.
  *
- * @param limits the narrowest first
+ * @param limits one per label, narrowest port range first
  */
 public record PublishLabels(List<PortLimit> limits) {
-  /** The label for all ports. With a dot and a published port or range, it is for those alone. */
+  /** The label for all ports. A suffix such as {@code .8080} limits it to a port or range. */
   public static final String ADDRESS = "io.skep.publish.address";
 
-  /** No limits. */
   public static final PublishLabels NONE = new PublishLabels(List.of());
 
   private static final int LAST_PORT = 65_535;
@@ -35,10 +34,10 @@ public record PublishLabels(List<PortLimit> limits) {
       Pattern.compile("\\.([1-9][0-9]{0,4})(?:-([1-9][0-9]{0,4}))?(?:/(tcp|udp|sctp))?");
 
   /**
-   * One label.
+   * One parsed label.
    *
    * @param first the lowest published port; 0 in the label for all ports
-   * @param protocol empty for all
+   * @param protocol empty for all protocols
    */
   public record PortLimit(String key, int first, int last, String protocol, PublishScope scope) {
     boolean covers(PortConfig port) {
@@ -49,12 +48,10 @@ public record PublishLabels(List<PortLimit> limits) {
     }
   }
 
-  /** Copies the list. */
   public PublishLabels {
     limits = List.copyOf(limits);
   }
 
-  /** Reads them from among the labels of a service. */
   public static PublishLabels of(@Nullable Map<String, String> labels) {
     List<PortLimit> limits = new ArrayList<>();
     Immutable.sortedOrEmpty(labels)
@@ -72,7 +69,6 @@ public record PublishLabels(List<PortLimit> limits) {
     return new PublishLabels(limits);
   }
 
-  /** Whether a label of this name is one of them. */
   public static boolean isOne(String key) {
     return key.equals(ADDRESS) || key.startsWith(ADDRESS + ".");
   }
@@ -104,7 +100,7 @@ public record PublishLabels(List<PortLimit> limits) {
         : new PublishScope(blocks);
   }
 
-  /** Returns where a port is published. */
+  /** Returns the addresses on which the port is published. */
   public PublishScope scope(PortConfig port) {
     for (PortLimit limit : limits) {
       if (limit.covers(port)) {
@@ -115,8 +111,8 @@ public record PublishLabels(List<PortLimit> limits) {
   }
 
   /**
-   * Whether other labels publish these ports in host mode on the same addresses. If not, the tasks
-   * must be replaced, as an engine cannot change the ports of a container.
+   * Whether the other labels bind the host-mode ports to the same addresses. If not, the tasks must
+   * be replaced, because the engine cannot change a container's port bindings.
    */
   public boolean bindsLike(PublishLabels other, List<PortConfig> ports) {
     return equals(other)
@@ -125,7 +121,7 @@ public record PublishLabels(List<PortLimit> limits) {
             .allMatch(port -> scope(port).equals(other.scope(port)));
   }
 
-  /** Returns the first fault in these labels of a spec. */
+  /** Validates the spec's publish labels, and returns the first error. */
   public static Optional<SpecFault> check(ServiceSpec spec) {
     Map<String, String> labels = Immutable.sortedOrEmpty(spec.labels());
     if (labels.keySet().stream().filter(PublishLabels::isOne).count() > MOST) {
@@ -146,7 +142,7 @@ public record PublishLabels(List<PortLimit> limits) {
     return Optional.empty();
   }
 
-  /** Says what a faulty label should be; empty for a sound one. */
+  /** Describes what an invalid label should look like; empty if the label is valid. */
   private String expected(PortLimit limit, List<PortConfig> ports) {
     List<String> blocks = limit.scope().blocks();
     if (limit(limit.key(), limit.scope()).isEmpty()) {

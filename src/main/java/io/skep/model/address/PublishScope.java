@@ -8,22 +8,14 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
-/**
- * The addresses on which a port is published: those of a node that are in one of these blocks.
- *
- * @param blocks in CIDR notation; an address is a block of one
- */
+/** The node addresses on which a port is published, as a list of CIDR blocks. */
 public record PublishScope(List<String> blocks) {
-  /** All IPv4 addresses. */
   public static final String ALL = "0.0.0.0/0";
 
-  /** All IPv6 addresses. */
   public static final String ALL6 = "::/0";
 
-  /** Every address of a node. */
   public static final PublishScope ANY = new PublishScope(List.of(ALL, ALL6));
 
-  /** No address. */
   public static final PublishScope NONE = new PublishScope(List.of());
 
   private static final Pattern BLOCK =
@@ -42,7 +34,7 @@ public record PublishScope(List<String> blocks) {
             .toList();
   }
 
-  /** Returns an address or subnet as a block; empty if it is neither. */
+  /** Normalizes an address or subnet to a CIDR block; empty if the text is neither. */
   static Optional<String> block(String text) {
     var parts = BLOCK.matcher(text);
     if (!parts.matches()) {
@@ -75,18 +67,16 @@ public record PublishScope(List<String> blocks) {
         && Arrays.equals(first, IpBlock.first(IpBlock.text(address) + "/" + bits(block)));
   }
 
-  /** Whether an address is in one of the blocks. */
   public boolean contains(InetAddress address) {
     return blocks.stream().anyMatch(block -> contains(block, address.getAddress()));
   }
 
-  /** Returns the address of a block of one; empty for a subnet. */
+  /** Returns the address of a /32 or /128 block; empty for a larger subnet. */
   public static Optional<String> single(String block) {
     return Optional.of(block.substring(0, block.indexOf('/')))
         .filter(address -> bits(block) == (address.contains(":") ? 128 : 32));
   }
 
-  /** Names the addresses and subnets, for people. */
   @Override
   public String toString() {
     return blocks.isEmpty()

@@ -1,4 +1,4 @@
-/** The addresses and ports that services, tasks and networks are given. */
+/** The addresses and ports that are allocated to services, tasks and networks. */
 @NullMarked
 package io.skep.model.address;
 

@@ -3,7 +3,7 @@ package io.skep.model.constraint;
 import io.skep.model.Immutable;
 import java.util.Map;
 
-/** The properties of a node that constraints can refer to; unknown ones are empty. */
+/** The node properties that placement constraints can refer to; unknown values are empty. */
 public record ConstrainedNode(
     String id,
     String hostname,
@@ -13,7 +13,6 @@ public record ConstrainedNode(
     String architecture,
     Map<String, String> labels,
     Map<String, String> engineLabels) {
-  /** Copies the labels. */
   public ConstrainedNode {
     labels = Immutable.sortedOrEmpty(labels);
     engineLabels = Immutable.sortedOrEmpty(engineLabels);

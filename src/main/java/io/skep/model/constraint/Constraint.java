@@ -40,9 +40,7 @@ public record Constraint(String key, boolean equal, String value) {
     return new Constraint(key, equal, value);
   }
 
-  /**
-   * Parses a constraint that was accepted earlier; if it is invalid, the result matches no node.
-   */
+  /** Parses a stored constraint without throwing; an invalid one matches no node. */
   public static Constraint lenient(String text) {
     try {
       return parse(text);
@@ -51,12 +49,10 @@ public record Constraint(String key, boolean equal, String value) {
     }
   }
 
-  /** Parses a list of constraints; null counts as empty. */
   public static List<Constraint> parseAll(@Nullable List<String> texts) {
     return texts == null ? List.of() : texts.stream().map(Constraint::parse).toList();
   }
 
-  /** Whether the node satisfies the constraint. */
   public boolean matches(ConstrainedNode node) {
     if (isKey("node.id")) {
       return is(node.id());

@@ -1,33 +1,33 @@
 package io.skep.model.data;
 
-/** What is known of the files of one local volume. The stored names never change. */
+/** What is known about the files of one copy of a local volume. The names are persisted. */
 public enum CopyState {
-  /** Its node has not reported yet, or cannot look into it. It counts as having files. */
+  /** The node has not reported yet, or cannot inspect the volume. Treated as having files. */
   UNKNOWN,
   EMPTY,
   FILLED,
-  /** It was lost, and a policy or an operator has allowed its tasks to start with an empty one. */
+  /** The data was lost, and a policy or an operator has allowed tasks to start without it. */
   GIVEN_UP,
-  /** The host lacks the disk or directory that had it. It may come back. */
+  /** The disk or directory that held the volume is absent from the host. It may come back. */
   MISSING,
-  /** It was removed from the disk that had it, as by {@code docker volume rm} or a prune. */
+  /** The volume was removed from its disk, as by {@code docker volume rm} or a prune. */
   REMOVED,
-  /** Its files were deleted while no task ran. */
+  /** The volume's files were deleted while no task was running. */
   EMPTIED,
-  /** A move that the log lacks, as after a restore, has taken it to another host. */
+  /** The volume went to another host in a move that the log does not have, as after a restore. */
   MOVED;
 
-  /** Whether the volume had files, or may have had some, and its node does not find them. */
+  /** Whether the volume had files, or may have had some, and its node cannot find them. */
   public boolean isLost() {
     return compareTo(MISSING) >= 0;
   }
 
-  /** Whether a start on an empty volume would go without data. */
+  /** Whether the volume may hold data, so that a task must not start on an empty one instead. */
   public boolean needsProtection() {
     return this != EMPTY && this != GIVEN_UP;
   }
 
-  /** Whether somebody has deleted the files, so that waiting does not bring them back. */
+  /** Whether the files were deleted, so that waiting will not bring them back. */
   public boolean isDeleted() {
     return this == REMOVED || this == EMPTIED;
   }

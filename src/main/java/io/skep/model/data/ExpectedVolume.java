@@ -3,13 +3,13 @@ package io.skep.model.data;
 import java.util.List;
 
 /**
- * What the leader tells a node of one of its recorded volumes.
+ * The leader's record of a local volume, sent to the volume's node to compare with its disk.
  *
- * @param services the services that need it as their current copy
- * @param spared whether a prune must pass over it
- * @param claimed whether a move is about to change it, so that it must not be removed
- * @param keepsFiles whether deleting its files while no task runs counts as a loss
- * @param sharing who may write to it at the same time
+ * @param id the marker ID last seen next to the volume's files; empty if none
+ * @param services the services whose current data is in this volume
+ * @param spared whether {@code docker volume prune} must skip the volume
+ * @param claimed whether a volume move is about to change it, so that it must not be removed
+ * @param keepsFiles whether deleting its files while no task runs counts as data loss
  */
 public record ExpectedVolume(
     String name,
@@ -20,51 +20,48 @@ public record ExpectedVolume(
     boolean claimed,
     boolean keepsFiles,
     Sharing sharing) {
-  /** How many volumes a node is told of. */
+  /** The maximum number of volumes that the leader sends to a node. */
   public static final int MAX_PER_NODE = 2_000;
 
-  /** A service by its name, with the program of its spec. */
+  /** A service's name, and the program that its spec runs. */
   public record Service(String name, Program program) {}
 
-  /** Who may run the same program on a volume at once. The names on the wire never change. */
+  /** Who may run the same program on a volume concurrently. The names are sent on the wire. */
   public enum Sharing {
-    /** Anybody, as a label of a service says. */
+    /** Any container, because a service's label allows sharing. */
     OPEN,
-    /** Anybody, but what {@link #TASKS} would refuse is reported. */
+    /** Any container, but conflicts that {@link #TASKS} would refuse are reported. */
     WATCHED,
-    /** Tasks, unless the volume holds a database. */
+    /** Only tasks, and not even those if the volume holds a database. */
     TASKS,
-    /** Only the slots of one service or stack, unless the volume holds a database. */
+    /** Only different slots of one service or stack, and none if the volume holds a database. */
     STACK
   }
 
-  /** Copies the list. */
   public ExpectedVolume {
     services = List.copyOf(services);
   }
 
-  /** Returns a volume that has no record, as no task has run with it yet. */
+  /** Returns an entry for a volume without a record, because no task has used it yet. */
   public static ExpectedVolume unused(String name, Sharing sharing) {
     return new ExpectedVolume(name, "", CopyState.EMPTY, List.of(), false, false, false, sharing);
   }
 
-  /** Returns the same volume as one that only this service needs. */
   public ExpectedVolume neededBy(Service service) {
     return new ExpectedVolume(
         name, id, state, List.of(service), spared, claimed, keepsFiles, sharing);
   }
 
-  /** Returns the same volume as one that a prune must pass over. */
   public ExpectedVolume sparing() {
     return new ExpectedVolume(name, id, state, services, true, claimed, keepsFiles, sharing);
   }
 
   /**
-   * Returns the state of this volume, given what its node finds. Any volume with files is taken,
-   * since people restore data by filling a new volume of the old name.
+   * Returns the volume's new state, given what the node found on disk. Any volume with files is
+   * accepted, because people restore data by filling a new volume of the old name.
    *
-   * @param moved whether a move has taken a volume of this name from the host
-   * @param inUse whether a task runs with it
+   * @param moved whether a volume of this name was moved away from the host
+   * @param inUse whether a running task uses the volume
    */
   public CopyState stateOf(FoundVolume found, boolean moved, boolean inUse) {
     if (found.files() != CopyState.EMPTY) {
@@ -80,7 +77,7 @@ public record ExpectedVolume(
       return keepsFiles && found.sealed() && !inUse ? CopyState.EMPTIED : CopyState.EMPTY;
     }
     if (found.exists() && state == CopyState.UNKNOWN && id.isEmpty()) {
-      return CopyState.EMPTY; // Nobody has seen files in it.
+      return CopyState.EMPTY; // No files were ever seen in it.
     }
     boolean sameDisk = !found.disk().isEmpty() && id.startsWith(found.disk());
     return sameDisk && !id.equals(found.id()) ? CopyState.REMOVED : CopyState.MISSING;

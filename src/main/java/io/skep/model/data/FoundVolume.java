@@ -1,13 +1,13 @@
 package io.skep.model.data;
 
 /**
- * What a node finds on its disk under the name of a volume.
+ * The result of inspecting a local volume on a node's disk.
  *
  * @param files {@code FILLED}, {@code EMPTY} or {@code UNKNOWN}; {@code EMPTY} if it does not exist
- * @param id the ID that is stored beside its files; empty if there is none
- * @param sameDirectory whether its data directory is the one that has got that ID
+ * @param id the marker ID that Skep stores next to the volume's files; empty if there is none
+ * @param sameDirectory whether the data directory is still the one that was given that ID
  * @param sealed whether it was seen with files while no container ran, and no task has run since
- * @param disk the ID of the engine's folder of volumes, with which all IDs given there begin
+ * @param disk the ID of the engine's volumes directory, a prefix of all marker IDs assigned there
  */
 public record FoundVolume(
     boolean exists,
@@ -17,17 +17,17 @@ public record FoundVolume(
     boolean sealed,
     String disk) {
 
-  /** Returns what is found of a volume that has no ID. */
+  /** Returns the result for a volume without a marker ID. */
   public static FoundVolume unmarked(boolean exists, CopyState files, String disk) {
     return new FoundVolume(exists, files, "", false, false, disk);
   }
 
-  /** Whether two IDs of volumes were given on different disks; false if one is empty. */
+  /** Whether two marker IDs were assigned on different disks; false if either is empty. */
   public static boolean areOfDifferentDisks(String id, String other) {
     return !other.isEmpty() && !other.startsWith(id.substring(0, id.lastIndexOf('-') + 1));
   }
 
-  /** Returns the ID if it belongs to the present data directory; else an empty text. */
+  /** Returns the marker ID if it belongs to the current data directory; else an empty string. */
   public String validId() {
     return sameDirectory ? id : "";
   }

@@ -3,9 +3,9 @@ package io.skep.model.data;
 import java.time.Instant;
 
 /**
- * The latest completed run of a backup job with a volume.
+ * The latest completed run of a backup job for a volume.
  *
- * @param slot that of the job's task
- * @param startedAt when the run began; what was written later may not be in the backup
+ * @param slot the slot of the job's task
+ * @param startedAt when the run began; later writes may not be in the backup
  */
 public record LastBackup(String job, long slot, Instant startedAt) {}

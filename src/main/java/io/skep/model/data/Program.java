@@ -9,9 +9,10 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * What a container runs. It tells a second instance of a server from a backup script or a sidecar.
+ * The image and command of a container. Used to distinguish a second instance of a server on a
+ * volume from a backup script or a sidecar.
  *
- * @param imageId empty if it is not known
+ * @param imageId empty if unknown
  */
 public record Program(String image, String imageId, List<String> entrypoint, List<String> command) {
   /** Programs whose options name what they run, as in {@code sh -c} or {@code java -jar}. */
@@ -19,10 +20,9 @@ public record Program(String image, String imageId, List<String> entrypoint, Lis
       Pattern.compile(
           "(ba|da|a|z|k)?sh|python[\\d.]*|java|node|ruby|perl|php|tini|dumb-init|env|su|sudo|runuser|setpriv");
 
-  /** Databases that are the same program in any image. */
+  /** Database servers, which count as the same program whatever their image. */
   private static final Set<String> SERVERS = Set.of("postgres", "redis-server", "valkey-server");
 
-  /** Copies the lists. */
   public Program {
     entrypoint = List.copyOf(entrypoint);
     command = List.copyOf(command);
@@ -38,8 +38,8 @@ public record Program(String image, String imageId, List<String> entrypoint, Lis
   }
 
   /**
-   * Returns this program with the defaults of its image, as the engine merges them. A command that
-   * begins with an option stands for the default command, as in the images of most databases.
+   * Merges in the image's default entrypoint and command, as the engine does. A command that starts
+   * with an option is appended to the default command, as most database images do.
    */
   public Program withDefaults(Program ofImage) {
     List<String> start = entrypoint.isEmpty() ? ofImage.entrypoint : entrypoint;
@@ -54,7 +54,7 @@ public record Program(String image, String imageId, List<String> entrypoint, Lis
         isDefault ? Stream.concat(ofImage.command.stream(), command.stream()).toList() : command);
   }
 
-  /** Whether both are the same command, apart from its options, in some version of one image. */
+  /** Whether both run the same command, ignoring options and the version of the image. */
   public boolean sameAs(Program other) {
     List<String> words = withoutOptions();
     return words.equals(other.withoutOptions())
@@ -63,9 +63,7 @@ public record Program(String image, String imageId, List<String> entrypoint, Lis
             || runsDatabase());
   }
 
-  /**
-   * Whether it is the server of a database that does not keep a second container from its files.
-   */
+  /** Whether this is a database server that does not lock its files against another container. */
   public boolean runsDatabase() {
     return Stream.concat(entrypoint.stream().limit(1), command.stream().limit(1))
         .anyMatch(word -> SERVERS.contains(word.replaceFirst(".*/", "")));

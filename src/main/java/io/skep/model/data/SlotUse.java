@@ -3,30 +3,28 @@ package io.skep.model.data;
 import io.skep.model.ServiceId;
 
 /**
- * A slot that has run with a local volume.
+ * Records that a slot (one replica of a service) has used a local volume.
  *
- * @param serviceId that of the last service of this name that is known to have had the volume
- * @param slot {@link #GLOBAL} for the task of a global service on the volume's node
- * @param source the name of the volume in the spec, which may be a template
+ * @param serviceId the ID of the last service with this name that is known to have used the volume
+ * @param slot the slot number, or {@link #GLOBAL} for the task of a global service
+ * @param source the volume's name in the spec, which may be a template
  */
 public record SlotUse(String service, ServiceId serviceId, long slot, String source, Loss loss) {
   public static final long GLOBAL = -1;
 
-  /** How the slot has lost data. The stored names never change. */
+  /** How the slot has lost data. The names are persisted. */
   public enum Loss {
     NONE,
-    /** It has started on another node, without this volume. */
+    /** The slot started on another node, without this volume. */
     LEFT,
     /** This volume was lost, and the slot's policy let it start with an empty one. */
     STARTED_EMPTY,
-    /** The host shows another volume of this name, as on another disk, in place of the last one. */
+    /** A previous volume of this name, as on another disk, has replaced the latest one. */
     REVERTED,
-    /**
-     * An operator has let it go on without this copy, which may have the only rows of their kind.
-     */
+    /** An operator let the slot continue without this copy, which may still hold unique data. */
     ACCEPTED;
 
-    /** Returns the loss after a start on another node. An earlier one stays open. */
+    /** Returns the loss after the slot starts on another node. An unresolved loss is kept. */
     public Loss afterLeaving() {
       return this == NONE || this == ACCEPTED ? LEFT : this;
     }
@@ -41,7 +39,7 @@ public record SlotUse(String service, ServiceId serviceId, long slot, String sou
     return new SlotUse(service, serviceId, slot, source, other);
   }
 
-  /** Returns the name of the slot, such as {@code db.1}; that of the service without a number. */
+  /** Returns a name such as {@code db.1}; just the service's name if the slot has no number. */
   public String slotName() {
     return slot > 0 ? service + "." + slot : service;
   }

@@ -5,10 +5,10 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * The volumes of a node that a prune must pass over.
+ * The volumes of a node that {@code docker volume prune} must skip, because services need them.
  *
- * @param alsoNamed whether the prune takes named volumes too. A volume that a slot keeps is a named
- *     one, even after its service is removed.
+ * @param alsoNamed whether the prune includes named volumes. If not, all expected volumes are
+ *     skipped, because a volume retained for a slot counts as named even after its service is gone.
  */
 public record SparedVolumes(List<ExpectedVolume> expected, boolean alsoNamed) {
   public static final SparedVolumes NONE = new SparedVolumes(List.of(), true);
@@ -16,7 +16,6 @@ public record SparedVolumes(List<ExpectedVolume> expected, boolean alsoNamed) {
   private static final Pattern SET_ASIDE =
       Pattern.compile("(.*)\\.(moved|replaced|abandoned|kept)-[^.]*");
 
-  /** Copies the list. */
   public SparedVolumes {
     expected = List.copyOf(expected);
   }
@@ -25,7 +24,7 @@ public record SparedVolumes(List<ExpectedVolume> expected, boolean alsoNamed) {
     return expected.stream().noneMatch(this::isSpared);
   }
 
-  /** A copy that the node has set aside counts as its original until the leader describes it. */
+  /** Whether to skip the volume. A renamed copy without its own entry follows its original. */
   public boolean contains(String name) {
     Matcher copy = SET_ASIDE.matcher(name);
     return expected.stream()

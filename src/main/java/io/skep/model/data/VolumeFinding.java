@@ -3,11 +3,11 @@ package io.skep.model.data;
 import java.util.List;
 
 /**
- * A node's answer about an {@link ExpectedVolume}.
+ * A node's report on the actual state of a local volume that the leader expects it to have.
  *
- * @param id the ID of the volume that it has under that name; empty if there is none
- * @param inUse whether a container runs with it
- * @param secondWriters the containers that run the same program on it at once
+ * @param id the marker ID stored next to the volume's files; empty if there is none
+ * @param inUse whether a running container uses the volume
+ * @param secondWriters the containers that run the same program on the volume concurrently
  */
 public record VolumeFinding(
     String name,
@@ -17,10 +17,8 @@ public record VolumeFinding(
     String movedTo,
     boolean inUse,
     List<String> secondWriters) {
-  /** How many second writers are named. */
   public static final int MAX_SECOND_WRITERS = 10;
 
-  /** Copies the list. */
   public VolumeFinding {
     secondWriters = List.copyOf(secondWriters);
   }

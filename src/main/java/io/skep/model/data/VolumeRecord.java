@@ -11,16 +11,16 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One local volume on one host. It is the current copy of those users whose slots have their home
- * there, and an old copy for the others.
+ * The swarm's record of one local volume on one host. It is the current copy for the slots (service
+ * replicas) whose data lives on this host, and an old copy for its other users.
  *
- * @param original the name that it had before a move set it aside; empty if it has its own
- * @param owner the labels of the service that has used it last, by which rights are judged
- * @param currentSince the index of the event that has last made it a slot's current copy
- * @param version the index of the last event that has changed this record
- * @param dataSince when the swarm first saw these data. A move or a restore keeps it, so it tells
- *     their backups from those of other data under the same name. Null until the record is stored.
- * @param lastBackup null if no job has backed up these data
+ * @param original the volume's name before a move renamed it; empty if it was not renamed
+ * @param owner the labels of the service that used it last, for access control
+ * @param currentSince the index of the event that last made it a slot's current copy
+ * @param version the index of the last event that changed this record
+ * @param dataSince when the swarm first saw this data; null until the record is stored. Survives a
+ *     move or restore, and so separates this data's backups from others under the same name.
+ * @param lastBackup null if no job has backed up this data
  */
 public record VolumeRecord(
     String name,
@@ -35,12 +35,12 @@ public record VolumeRecord(
     @Nullable LastBackup lastBackup) {
 
   /**
-   * What the node has last found.
+   * The volume's state as its node last reported it.
    *
-   * @param id the ID that is stored beside the volume's files; empty until the node reports one
-   * @param movedTo the host that has the files in the state {@link CopyState#MOVED}; else empty
-   * @param formerIds those of earlier volumes of this name on the host, the latest first
-   * @param secondWriters the containers that run the same program on it at once
+   * @param id the marker ID stored next to the volume's files; empty until the node reports one
+   * @param movedTo the host that has the files if the state is {@link CopyState#MOVED}; else empty
+   * @param formerIds the IDs of previous volumes of this name on the host, newest first
+   * @param secondWriters the containers that run the same program on the volume concurrently
    */
   public record Content(
       String id,
@@ -50,7 +50,6 @@ public record VolumeRecord(
       List<String> secondWriters) {
     private static final int MAX_FORMER_IDS = 4;
 
-    /** Copies the lists. */
     public Content {
       formerIds = List.copyOf(formerIds);
       secondWriters = List.copyOf(secondWriters);
@@ -61,9 +60,7 @@ public record VolumeRecord(
       return new Content("", state, "", List.of(), List.of());
     }
 
-    /**
-     * Returns this content without its ID, which comes first among the former ones even if empty.
-     */
+    /** Resets the state to unknown, and moves the ID, even if empty, to the previous IDs. */
     public Content unseen() {
       return state == CopyState.UNKNOWN && id.isEmpty()
           ? this
@@ -80,13 +77,13 @@ public record VolumeRecord(
       return id.isEmpty() && !formerIds.isEmpty() ? formerIds.getFirst() : id;
     }
 
-    /** Whether an ID is that of a volume which another one has followed, or may have. */
+    /** Whether the ID belongs to a previous volume that has been, or may have been, replaced. */
     public boolean isFormer(String other) {
       boolean isUnseen = id.isEmpty() && state != CopyState.GIVEN_UP;
       return !other.isEmpty() && formerIds.indexOf(other) >= (isUnseen ? 1 : 0);
     }
 
-    /** Returns this content with another ID and state. */
+    /** Returns the content with a new ID and state; a replaced ID joins the previous IDs. */
     public Content with(String nextId, CopyState nextState, String nextMovedTo) {
       List<String> former =
           nextId.equals(id)
@@ -99,13 +96,12 @@ public record VolumeRecord(
     }
   }
 
-  /** Copies the collections. */
   public VolumeRecord {
     users = List.copyOf(users);
     owner = Immutable.sortedOrEmpty(owner);
   }
 
-  /** Returns the record of a volume of which nothing is known yet. */
+  /** Returns the record of a volume about which nothing is known yet. */
   public static VolumeRecord of(String name, DataHost host) {
     return new VolumeRecord(
         name, host, "", Content.of(CopyState.UNKNOWN), List.of(), Map.of(), 0, 0, null, null);
@@ -115,12 +111,11 @@ public record VolumeRecord(
     return content.state();
   }
 
-  /** Returns the name under which tasks mount it, or have mounted it. */
+  /** Returns the name under which tasks mount the volume, or did so before it was renamed. */
   public String mountedName() {
     return original.isEmpty() ? name : original;
   }
 
-  /** Returns the names of the services of its users, sorted. */
   public List<String> services() {
     return users.stream().map(SlotUse::service).distinct().sorted().toList();
   }
@@ -130,7 +125,7 @@ public record VolumeRecord(
         name, host, original, next, users, owner, currentSince, version, dataSince, lastBackup);
   }
 
-  /** Returns the record with this user in place of the same one, or as a new one. */
+  /** Returns the record with this user added, or replacing the entry for the same mount. */
   public VolumeRecord with(SlotUse user) {
     List<SlotUse> all = new ArrayList<>(users);
     all.replaceAll(each -> each.sameAs(user) ? user : each);
@@ -145,7 +140,6 @@ public record VolumeRecord(
         name, host, original, content, next, owner, currentSince, version, dataSince, lastBackup);
   }
 
-  /** Returns the record with each user changed by a function. */
   public VolumeRecord mapUsers(UnaryOperator<SlotUse> change) {
     return withUsers(users.stream().map(change).toList());
   }
@@ -160,7 +154,7 @@ public record VolumeRecord(
         name, next, original, content, users, owner, currentSince, version, dataSince, lastBackup);
   }
 
-  /** Returns the record of the volume that has got this one's files under another name. */
+  /** Returns the record for this volume's files after a move has renamed them out of the way. */
   public VolumeRecord setAsideAs(String next) {
     return new VolumeRecord(
         next,
@@ -185,7 +179,6 @@ public record VolumeRecord(
         name, host, original, content, users, owner, currentSince, index, dataSince, lastBackup);
   }
 
-  /** Returns the record of data that began at a time, and have this backup. */
   public VolumeRecord withHistory(@Nullable Instant since, @Nullable LastBackup backup) {
     return new VolumeRecord(
         name, host, original, content, users, owner, currentSince, version, since, backup);

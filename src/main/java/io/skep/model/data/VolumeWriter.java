@@ -11,52 +11,46 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
 
-/**
- * A container that mounts a local volume for writing.
- *
- * @param container its name
- * @param labels those of the container
- */
+/** A container, given by name and labels, that mounts a local volume for writing. */
 public record VolumeWriter(String container, Map<String, String> labels, Program program) {
-  /** Copies the labels. */
   public VolumeWriter {
     labels = Immutable.sortedOrEmpty(labels);
   }
 
-  /** Returns the service of its task; empty for a plain container and for {@code skep run}. */
+  /** Returns the task's service name; empty for a standalone container or {@code skep run}. */
   public String service() {
-    // A plain container has a task's labels too if its image was made by docker commit.
+    // Checks the name too, because an image from docker commit inherits a task's labels.
     return container.equals(label("com.docker.swarm.task.name"))
             && !OneOff.is(new ServiceId(label("com.docker.swarm.service.id")))
         ? label("com.docker.swarm.service.name")
         : "";
   }
 
-  /** Returns the service of its task, or that of its {@code skep run}; else an empty text. */
+  /** Like {@link #service}, but also returns the service of a {@code skep run} container. */
   public String owner() {
     return container.equals(label("com.docker.swarm.task.name"))
         ? OneOff.ownerName(label("com.docker.swarm.service.name"))
         : "";
   }
 
-  /** Whether {@code docker compose up} has made it for the file that this service comes from. */
+  /** Whether {@code docker compose up} created the container for the same stack service. */
   public boolean isComposeTwinOf(String service) {
     return composeService().filter(service::equals).isPresent();
   }
 
-  /** Returns the name that its service has in a stack, if {@code docker compose up} has made it. */
+  /** Returns the equivalent stack service's name, if {@code docker compose up} created it. */
   public Optional<String> composeService() {
     return Optional.of(
             ComposeService.fullName(label(ComposeLabels.PROJECT), label(ComposeLabels.SERVICE)))
         .filter(_ -> service().isEmpty() && label(ComposeLabels.ONE_OFF).equals("False"));
   }
 
-  /** Whether its label allows it any volume, whoever else writes to that. */
+  /** Whether a label allows the container to share any volume with other writers. */
   public boolean shares() {
     return label(DataPolicy.SHARE_LABEL).equals("true");
   }
 
-  /** Whether both are tasks of one slot, as in an update that starts the new task first. */
+  /** Whether both are tasks of the same slot, as during a start-first update. */
   public boolean hasSlotOf(VolumeWriter other) {
     return !service().isEmpty()
         && !other.service().isEmpty()
@@ -64,10 +58,10 @@ public record VolumeWriter(String container, Map<String, String> labels, Program
   }
 
   /**
-   * Whether the two must not write to a volume at once. Different programs may, and so may the
-   * replicas and services of one stack, which were declared together.
+   * Whether the two must not write to a volume concurrently. Different programs may, and so may the
+   * replicas and services of one stack, because they were declared together.
    *
-   * @param holdsDatabase whether the volume has the files of a database that takes no lock on them
+   * @param holdsDatabase whether the volume has the files of a database that does not lock them
    */
   public boolean conflictsWith(
       VolumeWriter other, ExpectedVolume.Sharing sharing, BooleanSupplier holdsDatabase) {

@@ -7,8 +7,8 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Finds credentials in a text by their form. Every pattern starts at the beginning of a word and
- * repeats only single characters, so that a long text takes neither quadratic time nor the stack.
+ * Finds credentials in a text by their syntax. Every pattern starts at a word boundary and repeats
+ * only single characters, so that long input causes neither quadratic time nor stack overflow.
  */
 final class CredentialForms {
   /** A value in quotes, or up to the end of the word. */
@@ -16,7 +16,7 @@ final class CredentialForms {
 
   private static final String NAME = "(?<![\\w.-])([\\w.-]{1,200}+)";
 
-  /** Each group of these that takes part in a match is a credential. */
+  /** In these patterns, every group that matches is a credential. */
   private static final List<Pattern> FORMS =
       List.of(
           Pattern.compile(
@@ -52,7 +52,7 @@ final class CredentialForms {
           option("sqlcmd|mosquitto_[ps]ub", "-P ++"),
           option("ldap(?:search|add|modify|whoami)", "-w ++"));
 
-  /** The first group of these is a name, and the others are what may be its value. */
+  /** In the next four patterns, group 1 is a name, and any further groups hold its value. */
   private static final Pattern ASSIGNMENT = Pattern.compile(NAME + " ?=(?!=)");
 
   private static final Pattern OPTION =
@@ -71,7 +71,7 @@ final class CredentialForms {
   private static final Pattern HOST_AND_PORT =
       Pattern.compile("(?:\\[[^]]*+]|[^:/?#@]*+)(?::\\d++)?[/?#,]");
 
-  /** What stands for a credential without being one, and values of switches. */
+  /** Values that are not secret: booleans, and references to a variable or a secret file. */
   private static final Pattern REFERENCE =
       Pattern.compile(
           "(?s)(?i:true|false|yes|no|on|off|none|null)?|/run/secrets/[\\w./-]++"
@@ -110,12 +110,12 @@ final class CredentialForms {
     return forms.found;
   }
 
-  /** Whether a value tells nothing, although its name is that of a credential. */
+  /** Whether the value is only a switch or a reference, even under a credential's name. */
   static boolean isReference(String value) {
     return REFERENCE.matcher(value).matches();
   }
 
-  /** A mere {@code key} is a credential only in a query or as an option. */
+  /** Whether group 1 names a credential. A bare {@code key} does only in a query or option. */
   private boolean isNamed(Matcher match) {
     String name = match.group(1);
     return CredentialNames.isCredential(name)
@@ -126,7 +126,7 @@ final class CredentialForms {
     return match.start() > 0 && characters.indexOf(text.charAt(match.start() - 1)) >= 0;
   }
 
-  /** Where a value ends depends on what it is part of: a query, a connection string, a command. */
+  /** Marks NAME=VALUE credentials, whose end depends on the syntax that surrounds them. */
   private void assignments() {
     Matcher name = ASSIGNMENT.matcher(text);
     for (int from = 0; name.find(from); ) {
@@ -146,7 +146,7 @@ final class CredentialForms {
     }
   }
 
-  /** People do not encode the passwords in URLs, so one ends at the last {@code @}. */
+  /** Marks URL passwords. They end at the last {@code @}, because people do not encode them. */
   private void users() {
     for (Matcher url = AUTHORITY.matcher(text); url.find(); ) {
       String rest = url.group(1);
@@ -159,7 +159,7 @@ final class CredentialForms {
       if (colon >= 0 && colon < at) {
         mark(url.start(1) + colon + 1, url.start(1) + at);
       } else if (at > LONGEST_USER) {
-        mark(url.start(1), url.start(1) + at); // A token in place of the user.
+        mark(url.start(1), url.start(1) + at); // A long user name is a token.
       }
     }
   }

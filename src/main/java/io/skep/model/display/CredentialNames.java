@@ -5,17 +5,17 @@ import java.util.Locale;
 import java.util.Set;
 import java.util.regex.Pattern;
 
-/** Tells by the name of a variable, label or option whether its value is a credential. */
+/** Guesses from the name of a variable, label or option whether its value is a credential. */
 final class CredentialNames {
   private static final Pattern BETWEEN_WORDS = Pattern.compile("[^A-Za-z]+|(?<=[a-z])(?=[A-Z])");
 
-  /** Words that name a credential wherever they stand. */
+  /** Words that indicate a credential at any position in the name. */
   private static final Pattern ANYWHERE =
       Pattern.compile(
           ".*(passw(or)?d|passwort|passphrase|passcode|credential|secret(?!ar)|token(?!i[sz])).*"
               + "|.*(pass|pwd|key)|(api|access|app|private)?keys|pw|dsn|psk|salt|pepper|creds?");
 
-  /** Words that do so only at the end: {@code REDIS_AUTH}, but not {@code AUTH_BACKEND}. */
+  /** Words that count only at the end: {@code REDIS_AUTH}, but not {@code AUTH_BACKEND}. */
   private static final Set<String> AT_THE_END =
       words(
           "auth basicauth authorization bearer cookie jwt pat pin sig signature hmac rootpw bindpw");
@@ -25,7 +25,7 @@ final class CredentialNames {
           "bypass compass surpass encompass overpass multipass monkey donkey turkey hockey jockey"
               + " whiskey hotkey valkey pubkey publickey sitekey oldpwd passhostheader");
 
-  /** After a word that names a credential, these name something about it. */
+  /** Final words that indicate metadata about a credential, as in {@code PASSWORD_FILE}. */
   private static final Set<String> ABOUT =
       words(
           "file files path dir directory location name names id ids arn ref url uri endpoint host"
@@ -35,7 +35,7 @@ final class CredentialNames {
               + " minutes seconds ms enabled disabled required policy mode method provider backend"
               + " driver engine version rounds cost");
 
-  /** Before a word, these give it another sense: {@code SORT_KEY}, {@code PROXY_PASS}. */
+  /** Words that make a following "key" or "pass" harmless, as in {@code SORT_KEY}. */
   private static final Set<String> OTHER_KEYS =
       words(
           "public pub publishable site sort partition foreign cache routing shard lookup row"
@@ -85,7 +85,7 @@ final class CredentialNames {
     };
   }
 
-  /** Whether the path of a URL under this name is what authorizes a request. */
+  /** Whether the name suggests a webhook, whose URL path acts as a credential. */
   static boolean isWebhook(String name) {
     return name.toLowerCase(Locale.ROOT).contains("webhook");
   }

@@ -7,42 +7,39 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Replaces what looks like a credential by {@code ***}, in texts that people read and pass on. It
- * goes by names and forms, so it guards against accidents and is no access control.
+ * Replaces likely credentials with {@code ***} in text that people read and share. It relies on
+ * names and patterns, so it guards against accidents and is not access control.
  */
 public enum Masking {
-  /** Credentials are masked. */
   ON,
-  /** The reader has asked to see them. */
+  /** The user has asked to reveal credentials. */
   OFF;
 
-  /** What is shown in place of a credential. */
   public static final String MASK = "***";
 
   private static final Pattern AFTER_HOST = Pattern.compile("https?://[^/?\\s]++[/?](.++)");
 
-  /** In a path, a long word with a digit or in mixed case. */
+  /** A random-looking part of a URL: a long word with a digit or in mixed case. */
   private static final Pattern RANDOM =
       Pattern.compile("(?<=[/=])(?=[\\w-]*?(?:\\d|[a-z][A-Z]))[\\w-]{16,}+");
 
   private static final Pattern BARE_WORD = Pattern.compile("[^\\s\"']+");
 
-  /** Returns {@link #OFF} if the reader has asked for it, else {@link #ON}. */
   public static Masking unless(boolean revealed) {
     return revealed ? OFF : ON;
   }
 
-  /** Masks the credentials in a text, such as an error message, which have a known form. */
+  /** Masks the credentials of a known syntax in free text, such as an error message. */
   public String text(String text) {
     return value("", text);
   }
 
-  /** Masks the value of a variable, label or option, as a whole if its name says so. */
+  /** Masks the value of a variable, label or option; entirely if its name suggests a secret. */
   public String value(String name, String value) {
     return replaced(value, hidden(name, value));
   }
 
-  /** Returns what {@link #value} leaves out, to tell whether that has changed. */
+  /** Returns the parts that {@link #value} masks, so that callers can detect changes in them. */
   public List<String> omitted(String name, String value) {
     BitSet hidden = hidden(name, value);
     List<String> parts = new ArrayList<>();
@@ -54,10 +51,10 @@ public enum Masking {
     return parts;
   }
 
-  /** Masks the words of a command; there are as many afterwards. */
+  /** Masks the arguments of a command, and preserves their number. */
   public List<String> command(List<String> words) {
-    // Each word is searched alone, as it may be a script, and in the line, as it may be the value
-    // of the option before it. There its blanks and quotes are filled, so that it stays one word.
+    // Searches each argument alone, because it may be a script, and in the joined line, because it
+    // may be an option's value. There, NULs replace its blanks and quotes so it stays one word.
     BitSet inLine =
         hidden(
             "",
@@ -79,7 +76,7 @@ public enum Masking {
     return shown;
   }
 
-  /** Masks a command, and joins its words; those with blanks or quotes are quoted. */
+  /** Masks a command and joins its arguments, quoting those with blanks or quotes. */
   public String commandLine(List<String> words) {
     return String.join(
         " ",
@@ -88,7 +85,7 @@ public enum Masking {
             .toList());
   }
 
-  /** Masks the URL of a webhook, where any random part of the path may be what authorizes. */
+  /** Masks a webhook URL, including any random-looking part of its path, which may be a token. */
   public String webhook(String url) {
     Matcher rest = AFTER_HOST.matcher(url);
     BitSet hidden = hidden("", url);
@@ -118,7 +115,7 @@ public enum Masking {
     return hidden;
   }
 
-  /** No shell expands a variable's value, so one that starts with {@code $} is taken as it is. */
+  /** A value that starts with {@code $} is not harmless, because no shell will expand it. */
   private static boolean isHarmless(String name, String value) {
     return (CredentialForms.isReference(value) && !value.startsWith("$"))
         || (name.equals("PWD") && value.startsWith("/"))

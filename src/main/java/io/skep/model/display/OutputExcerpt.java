@@ -5,14 +5,13 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 
 /**
- * The lines of a failed task's output that are shown if there is no room for all.
+ * A short excerpt of a failed task's output, for places that cannot show all of it.
  *
- * @param error the last line that names an error, if it lies before {@code tail}, as it does when a
- *     stack trace follows it
+ * @param error the last error line if it precedes {@code tail}, as when a stack trace follows it
  * @param tail the last lines
  */
 public record OutputExcerpt(Optional<String> error, List<String> tail) {
-  /** Stack frames are indented, and may have these words in their names. */
+  /** Matches an error line. Skips indented lines, because stack frames may contain the words. */
   private static final Pattern ERROR =
       Pattern.compile("^(?!\\s).*?((Error|Exception)\\b|\\b(?i:error|fatal|panic|panicked)\\b)");
 

@@ -3,19 +3,18 @@ package io.skep.model.display;
 import java.util.HexFormat;
 
 /**
- * Escapes the characters with which a text could move a terminal's cursor, begin a line of its own,
- * or be displayed in another order than it has. The escapes are those of JSON, so escaped JSON
- * means the same, and escaping twice changes nothing.
+ * Escapes characters that could move a terminal's cursor, start a new line, or reorder text on
+ * display. Uses JSON's escapes, so JSON keeps its meaning and escaping twice changes nothing.
  */
 public final class PlainText {
   private PlainText() {}
 
-  /** Returns the text as a single line. */
+  /** Escapes the text, so that it is a single line. */
   public static String line(String text) {
     return escaped(text, false);
   }
 
-  /** Returns the text with its line feeds and tabs. */
+  /** Escapes the text, but keeps line feeds and tabs. */
   public static String lines(String text) {
     return escaped(text, true);
   }
@@ -54,7 +53,7 @@ public final class PlainText {
     return plain.toString();
   }
 
-  /** The joiners U+200C and U+200D are left, as Persian words and emoji are spelled with them. */
+  /** Excludes the joiners U+200C and U+200D, because Persian words and emoji need them. */
   private static boolean isActive(int character) {
     return Character.isISOControl(character)
         || character == 0x061c

@@ -2,7 +2,7 @@ package io.skep.model.display;
 
 import java.util.Locale;
 
-/** Writes sizes for people. */
+/** Formats byte counts for people to read. */
 public final class Sizes {
   private static final String PREFIXES = "KMGTPE";
 

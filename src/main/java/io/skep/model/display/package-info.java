@@ -1,4 +1,4 @@
-/** How the values of users are shown to people: without credentials, and as plain text. */
+/** Prepares user-supplied values for display: masks credentials and escapes control characters. */
 @NullMarked
 package io.skep.model.display;
 

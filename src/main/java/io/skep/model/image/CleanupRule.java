@@ -6,17 +6,17 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Chooses the images that leave a full disk. It names one at a time and does not add up sizes, as
- * images share layers: only the disk tells what a removal has freed.
+ * Chooses which images to remove from a full disk, least recently used first. Picks one at a time
+ * instead of adding up sizes, because images share layers.
  *
- * @param high a cleanup begins above this use of the disk, in percent, or when an image lacks room
- * @param low it ends below this one
+ * @param high a cleanup starts above this disk usage, in percent, or when a new image does not fit
+ * @param low a cleanup ends below this disk usage, in percent
  */
 public record CleanupRule(int high, int low) {
-  /** The most images of one service that a node can ask to keep. */
+  /** The maximum number of images per service that a node can be configured to keep. */
   public static final int MOST_KEPT = 100;
 
-  /** Whether an image may be removed, or the first reason to keep it. */
+  /** Whether an image is removable, or why not. FOREIGN: others tagged it or built on it. */
   public enum Verdict {
     FOREIGN,
     IN_USE,
@@ -25,13 +25,13 @@ public record CleanupRule(int high, int low) {
   }
 
   /**
-   * An image that the node has pulled, as it is now.
+   * An image that the node has pulled, with its current state on the engine.
    *
    * @param builtUpon whether it is the parent of another image
-   * @param inUse whether a container has it, running or not
+   * @param inUse whether any container, running or not, uses it
    */
   public record Candidate(PulledImage pull, LocalImage image, boolean builtUpon, boolean inUse) {
-    /** Judges it, given the ids of the images that services need. */
+    /** Returns the verdict, given the IDs of the images that services need. */
     public Verdict verdict(Set<String> needed) {
       if (builtUpon || !pull.explains(image)) {
         return Verdict.FOREIGN;
@@ -47,11 +47,7 @@ public record CleanupRule(int high, int low) {
     return disk.percent() > high;
   }
 
-  /**
-   * Returns the image that a cleanup removes next; empty if the cleanup is over.
-   *
-   * @param room how many bytes must be available for an incoming image; 0 if there is none
-   */
+  /** Returns the next image to remove; empty if the cleanup is finished. */
   public Optional<Candidate> next(
       DiskUse disk, long room, Collection<Candidate> candidates, Set<String> needed) {
     return disk.percent() < low && disk.available() >= room

@@ -2,11 +2,7 @@ package io.skep.model.image;
 
 import java.util.Locale;
 
-/**
- * How full a file system is, in bytes.
- *
- * @param available without the reserve for root
- */
+/** The usage of a file system, in bytes. {@code available} excludes the reserve for root. */
 public record DiskUse(long used, long available) {
   /** Rounded up, as {@code df} shows it. */
   public int percent() {

@@ -4,14 +4,14 @@ import io.skep.model.spec.node.Platform;
 import java.util.List;
 
 /**
- * What a name means on a node's engine.
+ * The image that a name resolves to on a node's engine.
  *
- * @param id as in {@link PinnedImage}
- * @param created when it was built, in milliseconds since 1970
- * @param tagged when it last got a tag there, likewise; 0 if the engine does not know
+ * @param id the digest of the image's configuration, as in {@link PinnedImage}
+ * @param created when it was built, in epoch milliseconds
+ * @param tagged when it was last tagged on that engine, in epoch milliseconds; 0 if unknown
  * @param pulled whether it is known to have come from a registry
- * @param kept whether the node keeps it as a pinned image
- * @param services the ids of those that have a running task with it there
+ * @param kept whether the node retains it as a pinned image
+ * @param services the IDs of the services with a running task of this image on the node
  */
 public record FoundImage(
     String name,
@@ -22,12 +22,11 @@ public record FoundImage(
     boolean pulled,
     boolean kept,
     List<String> services) {
-  /** Copies the list. */
   public FoundImage {
     services = List.copyOf(services);
   }
 
-  /** Returns when somebody last meant it by its name, as far as that can be told. */
+  /** Estimates when the image was given its name: the later of its build and its last tagging. */
   public long chosen() {
     return Math.max(created, tagged);
   }

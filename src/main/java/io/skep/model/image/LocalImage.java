@@ -5,26 +5,25 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * An image on a node's engine.
+ * An image on a node's engine. Names are in Docker's familiar (short) form.
  *
  * @param id with its algorithm, as in {@code sha256:...}
- * @param tags each as {@code repository:tag}, in the familiar form
- * @param digests each as {@code repository@digest}, in the familiar form
- * @param tagged the engine's time of its last tagging, which is only compared
+ * @param tags each as {@code repository:tag}
+ * @param digests each as {@code repository@digest}
+ * @param tagged the engine's {@code LastTagTime}, which is only compared for equality
  */
 public record LocalImage(String id, List<String> tags, List<String> digests, String tagged) {
-  /** Sorts the lists. */
   public LocalImage {
     tags = tags.stream().distinct().sorted().toList();
     digests = digests.stream().distinct().sorted().toList();
   }
 
-  /** Whether it has no tags but those under which pinned images are kept. */
+  /** Whether all its tags are those that Skep adds to retain a {@link PinnedImage}. */
   public boolean isOnlyPinned() {
     return !tags.isEmpty() && tags.stream().allMatch(PinnedImage::isTag);
   }
 
-  /** Whether the image of a spec may mean this one. Beside a digest, the name does not count. */
+  /** Whether a spec's image reference may mean this image. With a digest, the name is ignored. */
   public boolean answersTo(String reference) {
     Optional<PinnedImage> pinned = PinnedImage.of(reference);
     if (pinned.isPresent()) {

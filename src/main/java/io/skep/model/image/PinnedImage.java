@@ -9,13 +9,13 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An image that comes from no registry, and is known by its ID. A spec names it as in {@code
+ * An image that is in no registry, and is identified by its ID. A spec refers to it as in {@code
  * shop:1-skep-0123456789ab@sha256:0123456789ab...}. The part before the {@code @} is what Docker's
- * tools show, and the tag under which nodes keep it, so that {@code docker image prune} leaves it.
+ * tools show, and the tag that nodes set so that {@code docker image prune} keeps the image.
  *
- * @param name as its user knows it, in the familiar form and with a tag
- * @param id the digest of its configuration. That is its ID in the classic image store, while that
- *     of containerd shows the digest of a manifest, which differs from node to node.
+ * @param name the user's name for the image, in Docker's familiar (short) form and with a tag
+ * @param id the digest of its configuration, which is its ID in the classic image store. The
+ *     containerd store shows a manifest digest instead, which differs from node to node.
  */
 public record PinnedImage(String name, String id) implements Comparable<PinnedImage> {
   private static final String MARK = "-skep-";
@@ -25,7 +25,7 @@ public record PinnedImage(String name, String id) implements Comparable<PinnedIm
   private static final Pattern TAG = Pattern.compile("(" + NAME + ")" + MARK + "([0-9a-f]{12})");
   private static final Pattern WHOLE = Pattern.compile(TAG + "@(sha256:\\2[0-9a-f]{52})");
 
-  /** Shortens a tag that leaves no room for the ID. */
+  /** Truncates a tag that would be too long with the ID appended. */
   public PinnedImage {
     name = shortened(name);
   }
@@ -34,12 +34,12 @@ public record PinnedImage(String name, String id) implements Comparable<PinnedIm
     return name.substring(0, Math.min(name.length(), name.lastIndexOf(':') + 1 + LONGEST_TAG));
   }
 
-  /** Whether an image with this familiar name can be pinned: it has a tag, and is no ID. */
+  /** Whether an image with this familiar name can be pinned: it has a tag and is not an ID. */
   public static boolean isName(String name) {
     return name.matches(NAME) && !name.startsWith("sha256:") && !name.contains("/..");
   }
 
-  /** Reads the image of a spec; empty if it is not pinned by its ID. */
+  /** Parses a spec's image reference; empty if it is not a pinned image. */
   public static Optional<PinnedImage> of(String reference) {
     if (!reference.contains(MARK)) {
       return Optional.empty();
@@ -50,7 +50,7 @@ public record PinnedImage(String name, String id) implements Comparable<PinnedIm
         : Optional.empty();
   }
 
-  /** Reads the image of a task. */
+  /** Returns the task's image, if it is pinned. */
   public static Optional<PinnedImage> in(@Nullable TaskSpec task) {
     return Optional.ofNullable(task)
         .map(TaskSpec::containerSpec)
@@ -58,14 +58,14 @@ public record PinnedImage(String name, String id) implements Comparable<PinnedIm
         .flatMap(PinnedImage::of);
   }
 
-  /** Whether this is a tag under which a node keeps such an image. */
+  /** Whether this has the form of a pinned image's {@link #tag}. */
   public static boolean isTag(String tag) {
     return TAG.matcher(tag).matches();
   }
 
   /**
-   * Returns the repository of a pinned image, if a reference is its whole name or its tag. Only
-   * these forms can be judged by the right {@code use:image}; nodes refuse all others.
+   * Returns the repository, if the text is a pinned image's full reference or its tag. Only these
+   * forms can be checked against {@code use:image} rules, so nodes refuse all others.
    */
   public static Optional<String> repositoryOf(String reference) {
     String name = ImageName.familiar(reference);
@@ -74,7 +74,7 @@ public record PinnedImage(String name, String id) implements Comparable<PinnedIm
         .or(() -> Optional.of(name).filter(PinnedImage::isTag).map(ImageName::repository));
   }
 
-  /** Whether this is the tag of a build of the image with that familiar name. */
+  /** Whether this is the pinned tag of a build of the image with the given familiar name. */
   public static boolean isTagOf(String tag, String name) {
     return tag.startsWith(shortened(name) + MARK) && isTag(tag);
   }
@@ -84,17 +84,16 @@ public record PinnedImage(String name, String id) implements Comparable<PinnedIm
     return name.equals(shortened(other));
   }
 
-  /** Returns the name without its tag. */
   public String repository() {
     return name.substring(0, name.lastIndexOf(':'));
   }
 
-  /** Returns the tag under which nodes keep it, with its repository. */
+  /** Returns the {@code repository:tag} under which nodes retain the image. */
   public String tag() {
     return name + MARK + id.substring(id.indexOf(':') + 1).substring(0, SHORT);
   }
 
-  /** Returns what a spec calls it. */
+  /** Returns the full reference, as written in a spec. */
   public String reference() {
     return tag() + "@" + id;
   }

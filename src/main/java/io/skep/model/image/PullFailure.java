@@ -4,18 +4,18 @@ import io.skep.model.spec.container.ImageName;
 import java.util.Optional;
 import java.util.regex.Pattern;
 
-/** Why an image could not be pulled, as far as the words of engines and registries tell. */
+/** Why an image pull failed, as inferred from the error messages of engines and registries. */
 public enum PullFailure {
-  /** The registry does not accept the service's login, or wants one. */
+  /** The registry rejects the service's credentials, or requires some. */
   LOGIN_REFUSED,
-  /** The registry gives one answer for a refused login and for a repository that it lacks. */
+  /** The registry responds the same way to rejected credentials and to a missing repository. */
   LOGIN_REFUSED_OR_MISSING,
   /** The registry does not have the image. */
   MISSING,
-  /** The node does not reach the registry, or cannot store the image. */
+  /** The node cannot reach the registry, or cannot store the image. */
   OTHER;
 
-  /** In a task's error, this stands between its first words and the error of the pull. */
+  /** Separates the summary in a task's error from the pull's own error. */
   public static final String SEPARATOR = ": the pull failed: ";
 
   private static final Pattern LOGIN =
@@ -25,18 +25,18 @@ public enum PullFailure {
   private static final Pattern UNKNOWN =
       Pattern.compile("(?i)not found|manifest unknown|name unknown|no matching manifest");
 
-  /** Whether another login may help. */
+  /** Whether other credentials may help. */
   public boolean mayBeLogin() {
     return this == LOGIN_REFUSED || this == LOGIN_REFUSED_OR_MISSING;
   }
 
-  /** Reads a task's error; empty if it does not come from a pull. */
+  /** Classifies a task's error; empty if it does not come from a pull. */
   public static Optional<PullFailure> of(String taskError) {
     int start = taskError.indexOf(SEPARATOR);
     return start < 0 ? Optional.empty() : Optional.of(ofAnswer(taskError.substring(start)));
   }
 
-  /** Reads what an engine says about a pull or a lookup that has failed. */
+  /** Classifies the engine's error for a failed pull or registry lookup. */
   public static PullFailure ofAnswer(String answer) {
     if (DiskUse.isOutOfSpace(answer)) {
       return OTHER;
@@ -51,13 +51,13 @@ public enum PullFailure {
   }
 
   /**
-   * Returns the error of a task whose image is not on the node and could not be pulled. The kind of
-   * failure comes first, as {@code docker service ps} shows only 30 characters.
+   * Returns the error for a task whose image is not on the node and could not be pulled. The kind
+   * of failure comes first, because {@code docker service ps} shows only 30 characters.
    *
-   * @param missing Docker's message for an image that is not there
+   * @param missing Docker's message for an image that does not exist
    */
   public static String taskError(String image, String missing, String answer) {
-    // A name without a registry is often that of an image which was built on another host.
+    // A name without a registry often means an image that was built on another host.
     boolean mayBeLocal =
         ImageName.registry(image).isEmpty()
             && !answer.contains("toomanyrequests")

@@ -7,28 +7,26 @@ import java.util.Objects;
 import java.util.stream.Stream;
 
 /**
- * What a node remembers of an image that came with one of its own pulls.
+ * A node's record of an image that it pulled itself, and so may remove in an image cleanup.
  *
- * @param references under which it was pulled, in the familiar form
+ * @param references the names under which it was pulled, in Docker's familiar (short) form
  * @param tagged {@link LocalImage#tagged} after the last pull
  * @param pulled when the first pull ended
- * @param used when it was last pulled, or seen with a container
+ * @param used when it was last pulled, or seen in use by a container
  */
 public record PulledImage(
     String id, List<String> references, String tagged, Instant pulled, Instant used) {
-  /** Copies the list, and refuses an incomplete entry of a damaged file. */
+  /** Rejects an incomplete entry, as read from a damaged file. */
   public PulledImage {
     references = List.copyOf(references);
     Stream.of(id, tagged, pulled, used).forEach(Objects::requireNonNull);
   }
 
-  /** An image that a pull has just brought. */
   public static PulledImage of(LocalImage image, String reference, Instant now) {
     return new PulledImage(
         image.id(), List.of(ImageName.familiar(reference)), image.tagged(), now, now);
   }
 
-  /** Returns it after a further pull, perhaps under another name. */
   public PulledImage pulledAgain(LocalImage image, String reference, Instant now) {
     List<String> all =
         Stream.concat(references.stream(), Stream.of(ImageName.familiar(reference)))
@@ -41,13 +39,13 @@ public record PulledImage(
     return new PulledImage(id, references, tagged, pulled, now);
   }
 
-  /** Whether the node's own pulls explain all that the engine shows of the image. */
+  /** Whether the recorded pulls account for all of the image's tags and digests. */
   public boolean explains(LocalImage image) {
     if (image.isOnlyPinned()) {
-      return true; // It was received, or is an old build that has lost its own tag.
+      return true; // Received from another node, or an old build that lost its own tag.
     }
     if (image.digests().isEmpty()) {
-      // A pull leaves a digest and a load does not, but containerd drops it when the tag moves on.
+      // A pull leaves a digest and a load does not, but containerd drops it when the tag moves.
       return image.tags().isEmpty() && references.stream().noneMatch(name -> name.contains("@"));
     }
     List<String> repositories = references.stream().map(PulledImage::repository).toList();

@@ -1,4 +1,4 @@
-/** Images on a node, and the rule for which of them may leave a full disk. */
+/** Images on a node, and the rule for which of them to remove when its disk is full. */
 @NullMarked
 package io.skep.model.image;
 

@@ -4,7 +4,7 @@ import java.net.Inet4Address;
 import java.net.InetAddress;
 import java.util.Optional;
 
-/** Parses IP addresses without asking DNS. */
+/** Parses IP addresses without a DNS lookup. */
 public final class AddressText {
   private AddressText() {}
 
@@ -18,8 +18,8 @@ public final class AddressText {
   }
 
   /**
-   * Returns the host to connect to: for the wildcard address, that is the loopback one. Java would
-   * look up this machine's name instead, which may fail or lead elsewhere.
+   * Returns the host to connect to, with a wildcard address replaced by loopback. Java would look
+   * up this machine's name instead, which may fail or resolve to another address.
    */
   public static String toCall(String host) {
     return parse(host)
@@ -29,8 +29,8 @@ public final class AddressText {
   }
 
   /**
-   * Returns a host without the zone of an IPv6 address, which means nothing on another machine. A
-   * link-local address keeps it, as it cannot be used without.
+   * Strips the zone from an IPv6 address, because it means nothing on another machine. A link-local
+   * address keeps its zone, because it is unusable without.
    */
   public static String withoutZone(String host) {
     String plain = host.replaceFirst("%.*", "");

@@ -21,19 +21,19 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads dates, times of day and weeks.
+ * Parses dates, times of day and ISO weeks.
  *
- * <p>Tables cut a time off after the second, so {@code 2026-01-31 10:00:00} and {@code 10:00:00}
- * stand for that whole second. A time with a {@code T} is exact: scripts note one before a change,
- * and ask for the state without that change.
+ * <p>CLI tables truncate times to seconds, so {@code 2026-01-31 10:00:00} and {@code 10:00:00} mean
+ * that whole second. A time with a {@code T} is exact, because scripts record one before a change
+ * and later query the state without that change.
  *
- * @param latest a time of day is today's, unless that is after this
+ * @param latest a time without a date means today, or yesterday if it would be after this instant
  */
 record CalendarText(Instant now, Instant latest, ZoneId zone) {
   private static final Duration WEEK_LONG = Duration.ofDays(7);
   private static final Pattern WEEK = Pattern.compile("(?i)(\\d{4})-?W(\\d\\d)");
 
-  /** As in the names of backups. */
+  /** As in the names of backups: {@code 20260131T100000}. */
   private static final Pattern COMPACT =
       Pattern.compile("^(\\d{4})(\\d\\d)(\\d\\d)T(\\d\\d)(\\d\\d)(\\d\\d)");
 
@@ -58,7 +58,6 @@ record CalendarText(Instant now, Instant latest, ZoneId zone) {
   private static final Pattern OFFSET =
       Pattern.compile("([+-]\\d\\d(?::?\\d\\d){0,2}|\\d\\d:?\\d\\d)(?: [A-Za-z0-9+-]{1,6})?");
 
-  /** Returns the time; empty if the text names none. */
   Optional<When.Time> parse(String text) {
     try {
       Matcher week = WEEK.matcher(text);
@@ -72,7 +71,7 @@ record CalendarText(Instant now, Instant latest, ZoneId zone) {
     }
   }
 
-  /** The weeks of the statistics are those of UTC. */
+  /** Returns the whole week in UTC, because the statistics use UTC weeks. */
   private static When.Time week(Matcher week) {
     String monday = week.group(1) + "-W" + week.group(2) + "-1";
     Instant first =
@@ -104,7 +103,7 @@ record CalendarText(Instant now, Instant latest, ZoneId zone) {
         .orElseThrow(() -> new DateTimeException(start));
   }
 
-  /** A number alone is no time of day. */
+  /** Whether the match has a date or a time of day. A bare number is neither. */
   private static boolean isComplete(Matcher form) {
     return form.group("day") != null || form.group("minute") != null || form.group("half") != null;
   }
@@ -118,7 +117,7 @@ record CalendarText(Instant now, Instant latest, ZoneId zone) {
         form.group("second") != null
             && form.group("fraction") == null
             && !"T".equalsIgnoreCase(form.group("between"));
-    // When the clocks are set back, two seconds are printed alike.
+    // When daylight saving time ends, the same local time occurs twice; cover both.
     return isPrinted
         ? new When.Time(
             time.toInstant(),
@@ -177,7 +176,7 @@ record CalendarText(Instant now, Instant latest, ZoneId zone) {
     return text.contains("/") ? ZoneId.of(text) : abbreviated(text);
   }
 
-  /** Abbreviations are not unique, so only those of the reader's own zone are known. */
+  /** Resolves a zone abbreviation. Accepts only the user's own, because they are not unique. */
   private ZoneId abbreviated(String text) {
     DateTimeFormatter name = DateTimeFormatter.ofPattern("z", Locale.US);
     for (Month month : new Month[] {Month.JANUARY, Month.JULY}) {

@@ -14,22 +14,22 @@ import java.util.regex.Pattern;
  * and a year 365.
  */
 public final class DurationText {
-  /** The forms, for error messages. */
+  /** The accepted forms, for error messages. */
   public static final String EXPECTED = "a duration such as 30m, 1h30m or 7d";
 
   private static final int LONGEST_TEXT = 100;
   private static final Duration LONGEST = Duration.ofDays(365_000);
 
-  /** Possessive, so that a long number is not tried again digit by digit. */
+  /** One number and unit. Possessive, to avoid backtracking through a long number. */
   private static final Pattern PART =
       Pattern.compile("(?:(\\d++(?:\\.\\d*+)?|\\.\\d++) ?|an? )([a-zµ]++)(?:,? (?:and )?(?=.))?");
 
-  /** Some programs mean months by it, and others minutes. */
+  /** The unit M is rejected, because some programs mean months by it and others minutes. */
   private static final Pattern CAPITAL_M = Pattern.compile("\\d ?M(?![A-Za-z])");
 
   private DurationText() {}
 
-  /** Returns the duration; empty if the text is none, has no unit, or is above 1,000 years. */
+  /** Returns the duration; empty if the text is invalid, has no unit, or exceeds 1,000 years. */
   public static Optional<Duration> parse(String text) {
     String given = text.strip().replaceAll("\\s+", " ");
     if (given.length() > LONGEST_TEXT) {
@@ -74,7 +74,6 @@ public final class DurationText {
         seconds.longValue(), seconds.remainder(BigDecimal.ONE).movePointRight(9).longValue());
   }
 
-  /** Returns the seconds of a unit. */
   private static Optional<BigDecimal> unit(String word) {
     String seconds =
         switch (word) {

@@ -10,21 +10,21 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Reads a moment, for all commands and routes: the index of an event, seconds since 1970, a
+ * Parses a point in a swarm's history, for the CLI and the API: an event index, epoch seconds, a
  * {@linkplain DurationText duration} before now, or a {@linkplain CalendarText date or time}.
  *
- * @param zone of times that name none
+ * @param zone the time zone for times that specify none
  */
 public record MomentText(Instant now, ZoneId zone) {
-  /** The forms, for error messages. */
+  /** The accepted forms, for error messages. */
   public static final String EXPECTED =
       "the index of an event, a time such as 2026-01-31T10:00:00Z or 'yesterday 14:00', a duration"
           + " such as 1h30m, or seconds since 1970";
 
-  /** Whole numbers from here on are times: no swarm is from before September 2001. */
+  /** Smaller integers are event indexes, not times: no swarm predates September 2001. */
   private static final long FIRST_SECOND = 1_000_000_000L;
 
-  /** From the year 33658 on, a number is taken for thousandths, as JavaScript and Go print it. */
+  /** Numbers from here on (the year 33658) are read as milli-, micro- or nanoseconds. */
   private static final BigDecimal LAST_SECOND = new BigDecimal("1e12");
 
   private static final int LONGEST_TEXT = 120;
@@ -32,12 +32,12 @@ public record MomentText(Instant now, ZoneId zone) {
   private static final Pattern INDEX = Pattern.compile("(?:event[: ]|#)(\\d{1,18})");
   private static final Pattern NUMBER = Pattern.compile("(@?)(\\d{1,19})(\\.\\d{1,9})?");
 
-  /** Returns the moment; a time of day is the last such one. Empty if the text names none. */
+  /** Returns empty for invalid text. A time of day means its most recent occurrence. */
   public Optional<When> parse(String text) {
     return parse(text, now);
   }
 
-  /** The same for the end of a period, where a time of day may be some hours ahead. */
+  /** Like {@link #parse}, for the end of a period: a time of day may be up to 12 hours ahead. */
   public Optional<When> parseEnd(String text) {
     return parse(text, now.plus(HALF_A_DAY));
   }

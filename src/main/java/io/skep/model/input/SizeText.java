@@ -17,7 +17,7 @@ public final class SizeText {
 
   private SizeText() {}
 
-  /** Returns the bytes; empty if the text is no size, has no unit, or does not fit into a long. */
+  /** Returns the bytes; empty if the text is invalid, has no unit, or overflows a long. */
   public static OptionalLong parse(String text) {
     Matcher parts = FORM.matcher(text.strip().toLowerCase(Locale.ROOT));
     if (!parts.matches()) {

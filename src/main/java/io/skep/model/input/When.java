@@ -2,29 +2,23 @@ package io.skep.model.input;
 
 import java.time.Instant;
 
-/** A moment in the life of a swarm, as {@link MomentText} reads it. */
+/** A point in a swarm's history as a user specifies it: an event index or a time. */
 public sealed interface When {
   /** The event with this index. */
   record Event(long index) implements When {}
 
-  /**
-   * A time, with all that it may stand for: a printed second or week lasts that long.
-   *
-   * @param first where a period that begins with it begins
-   * @param last where a period that ends with it ends; inclusive
-   */
+  /** The inclusive range that a typed time stands for, such as a whole second or a week. */
   record Time(Instant first, Instant last) implements When {
-    /** Returns a time that stands for nothing but itself. */
     public static Time exactly(Instant time) {
       return new Time(time, time);
     }
 
-    /** Returns the time at which the swarm has all that happened in it, as far as it has come. */
+    /** Returns the end of the range, or {@code now} if the range is still in progress. */
     public Instant reached(Instant now) {
       return last.isAfter(now) && !first.isAfter(now) ? now : last;
     }
 
-    /** Returns the time at which the swarm has nothing yet of a printed second or week. */
+    /** Returns the instant just before the range; for an exact time, that time itself. */
     public Instant before() {
       return first.equals(last) ? first : first.minusNanos(1);
     }

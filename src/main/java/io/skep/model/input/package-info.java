@@ -1,4 +1,4 @@
-/** Reads moments, durations and sizes as people type them, and as Skep and Docker print them. */
+/** Parses times, durations and sizes as people type them, and as Skep and Docker print them. */
 @NullMarked
 package io.skep.model.input;
 

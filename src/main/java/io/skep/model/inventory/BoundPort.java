@@ -1,9 +1,4 @@
 package io.skep.model.inventory;
 
-/**
- * A port of a host that is in use.
- *
- * @param port such as {@code 80/tcp}
- * @param address empty for all addresses
- */
+/** A host port in use, such as {@code 80/tcp}. An empty {@code address} means all addresses. */
 public record BoundPort(String port, String address) {}

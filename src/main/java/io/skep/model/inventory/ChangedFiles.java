@@ -6,11 +6,11 @@ import java.util.NavigableSet;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
 
-/** Chooses the changes of a container's file system that may be somebody's data. */
+/** Filters a container's file system changes ({@code docker diff}) for possible user data. */
 public final class ChangedFiles {
   private static final int MAX_PATHS = 8;
 
-  /** What programs create again at each start, and what the engine puts into a container. */
+  /** Files that programs re-create at each start, or that the engine puts into a container. */
   private static final Pattern TRANSIENT =
       Pattern.compile(
           "(/var)?/(run|tmp)|(/var)?/run/.*|/(dev|proc|sys|var/cache)(/.*)?|(/usr)?/sbin/docker-init"
@@ -20,10 +20,8 @@ public final class ChangedFiles {
   private ChangedFiles() {}
 
   /**
-   * Returns the files among the paths that the engine lists. It also lists the directories above
-   * each, and the places of mounts.
-   *
-   * @param targets the paths of the container's mounts
+   * Returns the changed files, without the parent directories, transient files and mount points
+   * that the engine also lists.
    */
   public static Inventory.OwnFiles of(
       String container, Collection<String> changed, Collection<String> targets) {

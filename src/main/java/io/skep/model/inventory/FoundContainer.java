@@ -3,14 +3,14 @@ package io.skep.model.inventory;
 import java.util.List;
 
 /**
- * A container on a node.
+ * A container that a node reports in its inventory.
  *
- * @param restart its restart policy as the engine's client writes it, such as {@code on-failure:3};
- *     {@code no} if it has ended without the failure that this needs
+ * @param restart its restart policy in Docker CLI syntax, such as {@code on-failure:3}; {@code no}
+ *     if it has exited without the failure that would restart it
  * @param project its Compose project; empty if it has none
- * @param directory where the files of that project are
- * @param service its service in that project, or the id of a task's service
- * @param slot its number in that service
+ * @param directory the directory with that project's files
+ * @param service its Compose service, or the service ID if it belongs to a task
+ * @param slot its replica number in that service
  */
 public record FoundContainer(
     String id,
@@ -24,30 +24,25 @@ public record FoundContainer(
     long slot,
     List<Mounted> mounts,
     List<BoundPort> ports) {
-  /**
-   * A volume or a host path in a container.
-   *
-   * @param source the volume's name, or the path
-   */
+  /** A mount of the container; {@code source} is a volume's name or a host path. */
   public record Mounted(String source, String target, boolean writable) {
-    /** Whether the engine has made up the volume's name. */
+    /** Whether the engine generated the volume's name. */
     public boolean anonymous() {
       return source.matches("[0-9a-f]{64}");
     }
 
-    /** Whether it is this path, or one of the two lies within the other. */
+    /** Whether the source equals the path, or one of the two lies within the other. */
     public boolean overlaps(String path) {
       return source.equals(path) || source.startsWith(path + "/") || path.startsWith(source + "/");
     }
   }
 
-  /** Copies the lists. */
   public FoundContainer {
     mounts = List.copyOf(mounts);
     ports = List.copyOf(ports);
   }
 
-  /** Whether it runs, or will when its engine starts the next time. */
+  /** Whether the container runs, or will run when its engine next starts. */
   public boolean mayRun() {
     return running || restart.equals("always") || restart.startsWith("on-failure");
   }

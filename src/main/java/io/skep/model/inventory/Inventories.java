@@ -9,24 +9,23 @@ import java.util.TreeSet;
 import java.util.stream.Collectors;
 
 /**
- * What the nodes have answered to one {@link InventoryQuery}. Each node is in one of the three.
+ * The nodes' responses to one {@link InventoryQuery}. Each node is in one of the components.
  *
- * @param silent why a node has not answered, such as {@code it is down}
- * @param old the nodes whose release does not know the question
+ * @param silent why each unresponsive node did not respond, such as {@code it is down}
+ * @param old the nodes whose release is too old to support the query
  */
 public record Inventories(
     Map<NodeId, Inventory> found, Map<NodeId, String> silent, Set<NodeId> old) {
-  /** Stands for the answers if there was nothing to ask. */
+  /** The result if there was nothing to query. */
   public static final Inventories NONE = new Inventories(Map.of(), Map.of(), Set.of());
 
-  /** Sorts the collections. */
   public Inventories {
     found = Collections.unmodifiableMap(new TreeMap<>(found));
     silent = Collections.unmodifiableMap(new TreeMap<>(silent));
     old = Collections.unmodifiableSet(new TreeSet<>(old));
   }
 
-  /** Returns the nodes that are known to have a volume with this name, or this path. */
+  /** Returns the nodes that are known to have this volume or host path. */
   public Set<NodeId> nodesWith(String source) {
     return found.entrySet().stream()
         .filter(each -> each.getValue().has(source))

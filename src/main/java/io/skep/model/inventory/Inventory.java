@@ -5,15 +5,17 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * What a node has of the things in an {@link InventoryQuery}.
+ * A node's response to an {@link InventoryQuery}: which of the queried things it has. A takeover is
+ * a deployment that replaces the containers of a running Compose project.
  *
- * @param paths those that exist
- * @param containers those that are no tasks of this node, and those of the services asked for
- * @param listeners the ports at which programs of the host listen, except for its tasks
- * @param networks those that exist, and the subnets that are in use
- * @param links how containers depend on the networks that were asked for, and in a take-over on the
- *     networks and containers of the projects
- * @param files in a take-over: what the projects' containers have outside of their mounts
+ * @param paths the queried paths that exist
+ * @param containers matching containers that are not this node's tasks, and those of the queried
+ *     services
+ * @param listeners the ports on which host programs other than tasks listen
+ * @param networks the queried networks that exist, and the subnets in use
+ * @param links the containers that depend on the queried networks, and in a takeover on the
+ *     projects' networks and containers
+ * @param files in a takeover, the files that the projects' containers have outside their mounts
  */
 public record Inventory(
     List<Volume> volumes,
@@ -23,37 +25,36 @@ public record Inventory(
     @JsonInclude(JsonInclude.Include.NON_EMPTY) List<String> networks,
     @JsonInclude(JsonInclude.Include.NON_EMPTY) List<Link> links,
     @JsonInclude(JsonInclude.Include.NON_EMPTY) List<OwnFiles> files) {
-  /** With more containers than this, a node refuses to answer, as a part would mislead. */
+  /** Above this, a node refuses the query, because a partial response would mislead. */
   public static final int MOST_CONTAINERS = 1_000;
 
   /**
    * A volume that exists.
    *
-   * @param remote whether its data are elsewhere than on the node's disk
-   * @param project the Compose project that has created it; empty if none has
+   * @param remote whether its data is stored outside the node's disk
+   * @param project the Compose project that created it; empty if none did
    */
   public record Volume(String name, boolean remote, String project) {}
 
   /**
-   * A container that is in a network of the engine, or in a namespace of another container.
+   * A container's membership in an engine network, or in another container's namespace.
    *
-   * @param container its name
-   * @param service the service of its task; empty for a plain container
+   * @param container the container's name
+   * @param service the service of its task; empty for a standalone container
    * @param network the network's name; empty for a namespace
-   * @param owner the ID of the container with the namespace; empty for a network
+   * @param owner the ID of the container that owns the namespace; empty for a network
    */
   public record Link(String container, String service, String network, String owner) {}
 
   /**
-   * The files that a container has added to its image or changed.
+   * The files that a container has added or changed in its writable layer.
    *
-   * @param container its ID
-   * @param paths the first few
-   * @param count how many there are; -1 if the engine has not said so in time
+   * @param container the container's ID
+   * @param paths the first few of the files
+   * @param count the total; -1 if the engine did not respond in time
    */
   public record OwnFiles(String container, List<String> paths, int count) {}
 
-  /** Copies the lists. */
   public Inventory {
     volumes = List.copyOf(volumes);
     paths = List.copyOf(paths);
@@ -64,7 +65,6 @@ public record Inventory(
     files = files == null ? List.of() : List.copyOf(files);
   }
 
-  /** One without networks. */
   public Inventory(
       List<Volume> volumes,
       List<String> paths,
@@ -73,12 +73,11 @@ public record Inventory(
     this(volumes, paths, containers, listeners, List.of(), List.of(), List.of());
   }
 
-  /** Returns the volume with this name. */
   public Optional<Volume> volume(String name) {
     return volumes.stream().filter(each -> each.name().equals(name)).findFirst();
   }
 
-  /** Whether a volume with this name exists, or this path. */
+  /** Whether the node has this volume or host path. */
   public boolean has(String source) {
     return paths.contains(source) || volume(source).isPresent();
   }

@@ -7,15 +7,15 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * What a node is asked about. It answers with nothing else.
+ * Asks a node which of these things it has, and which containers use them.
  *
- * @param volumes names of volumes
- * @param paths absolute paths of the host
+ * @param volumes volume names
+ * @param paths absolute host paths
  * @param ports such as {@code 80/tcp}
- * @param projects Compose projects, by their names or directories
- * @param services the ids of services whose containers are wanted for their anonymous volumes
- * @param networks names of the engine's own networks, or subnets that these may overlap
- * @param takeOver whether the containers of the projects are to be replaced
+ * @param projects Compose projects, by name or directory
+ * @param services IDs of services whose containers to report, for their anonymous volumes
+ * @param networks names of engine-local networks, or subnets that such networks may overlap
+ * @param takeOver whether a deployment is going to replace the projects' containers
  */
 public record InventoryQuery(
     List<String> volumes,
@@ -25,10 +25,9 @@ public record InventoryQuery(
     List<String> services,
     @JsonInclude(JsonInclude.Include.NON_EMPTY) List<String> networks,
     @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean takeOver) {
-  /** How many volumes and paths one query may have; each is a call to every node's engine. */
+  /** Limits the volumes, paths and networks, because each costs an engine call on every node. */
   public static final int MOST = 2_000;
 
-  /** Sorts the lists. */
   public InventoryQuery {
     volumes = sorted(volumes);
     paths = sorted(paths);
@@ -38,7 +37,6 @@ public record InventoryQuery(
     networks = networks == null ? List.of() : sorted(networks);
   }
 
-  /** A query for no networks. */
   public InventoryQuery(
       List<String> volumes,
       List<String> paths,
@@ -52,12 +50,12 @@ public record InventoryQuery(
     return all.stream().distinct().sorted().toList();
   }
 
-  /** Asks for these volumes, and the containers that write to them. */
+  /** Returns a query for these volumes, and the containers that write to them. */
   public static InventoryQuery ofVolumes(Collection<String> volumes) {
     return new InventoryQuery(List.copyOf(volumes), List.of(), List.of(), List.of(), List.of());
   }
 
-  /** Asks for these volumes and absolute paths, and the containers that write to them. */
+  /** Returns a query for these volumes and absolute paths, and the containers writing to them. */
   public static InventoryQuery ofSources(Collection<String> sources) {
     return new InventoryQuery(
         sources.stream().filter(source -> !source.startsWith("/")).toList(),
@@ -67,12 +65,11 @@ public record InventoryQuery(
         List.of());
   }
 
-  /** Whether there is nothing to ask. */
   public boolean asksNothing() {
     return Stream.of(volumes, paths, ports, projects, services, networks).allMatch(List::isEmpty);
   }
 
-  /** Returns in words how it exceeds its limit; empty if it does not. */
+  /** Returns an error message if the query is too large; otherwise empty. */
   public Optional<String> excess() {
     int count = volumes.size() + paths.size() + networks.size();
     return count > MOST
@@ -80,12 +77,11 @@ public record InventoryQuery(
         : Optional.empty();
   }
 
-  /** Whether a container belongs to one of the projects. */
   public boolean isOfProject(FoundContainer container) {
     return projects.contains(container.project()) || projects.contains(container.directory());
   }
 
-  /** Whether a container writes to, publishes or belongs to something that is asked for. */
+  /** Whether the container matches a queried project or port, or writes to queried storage. */
   public boolean concerns(FoundContainer container) {
     return isOfProject(container)
         || container.ports().stream().anyMatch(port -> ports.contains(port.port()))

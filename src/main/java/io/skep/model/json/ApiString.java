@@ -12,12 +12,11 @@ import org.jspecify.annotations.Nullable;
  * of an enum that implements this interface; their {@code toString} returns the string.
  */
 public interface ApiString {
-  /** Whether the text is this string. */
+  /** Whether the text equals this constant's API string. */
   default boolean is(@Nullable String text) {
     return toString().equals(text);
   }
 
-  /** Returns the strings of these constants. */
   static Set<String> all(ApiString... values) {
     return Arrays.stream(values).map(Object::toString).collect(Collectors.toUnmodifiableSet());
   }

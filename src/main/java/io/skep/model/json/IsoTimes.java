@@ -18,19 +18,17 @@ import java.time.ZoneOffset;
 import java.util.Optional;
 
 /**
- * Reads and writes instants as {@link Instant#toString} does. The JDK's general formatter takes as
- * long for one of them as Jackson does for the rest of a task's status.
+ * A fast parser and formatter for the format of {@link Instant#toString}. The JDK's general
+ * formatter takes as long for one instant as Jackson does for the rest of a task's status.
  */
 public final class IsoTimes {
   private static final String FORM = "0000-00-00T00:00:00.000000000";
   private static final int SECONDS_END = 19;
-
-  /** The first second of the year 10000. */
   private static final long BEYOND = 253_402_300_800L;
 
   private IsoTimes() {}
 
-  /** Returns a module that takes instants over from a {@code JavaTimeModule} added before it. */
+  /** Returns a module that overrides a previously added {@code JavaTimeModule} for instants. */
   public static SimpleModule module() {
     return new SimpleModule("iso-times")
         .addSerializer(Instant.class, new Writing())
@@ -63,7 +61,7 @@ public final class IsoTimes {
     }
   }
 
-  /** Reads the usual form; empty for any other, valid or not. */
+  /** Parses the form that {@link #format} usually writes; empty for any other, valid or not. */
   public static Optional<Instant> parse(String text) {
     int end = text.length() - 1;
     if (end < SECONDS_END || end > FORM.length() || text.charAt(end) != 'Z') {

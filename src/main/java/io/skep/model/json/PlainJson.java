@@ -3,11 +3,11 @@ package io.skep.model.json;
 import com.fasterxml.jackson.databind.ObjectMapper;
 
 /**
- * The shared mapper with Jackson's defaults, for trees and simple values. A stored form does not
- * use it, so that no change here can alter what is on a disk.
+ * The shared mapper with Jackson's defaults, for trees and simple values. Persisted data does not
+ * use it, so that no change here can alter an on-disk format.
  */
 public final class PlainJson {
-  /** Must not be configured. */
+  /** Shared, so it must not be reconfigured. */
   public static final ObjectMapper MAPPER = new ObjectMapper();
 
   private PlainJson() {}

@@ -13,8 +13,8 @@ import java.io.IOException;
 import java.math.BigDecimal;
 
 /**
- * Converts specs to and from Docker's JSON, to merge, compare or copy them as a whole. A decision
- * about a field reads the spec itself.
+ * Converts specs to and from Docker's JSON, to merge, compare or copy them as a whole. Code that
+ * needs a single field should read the spec's record instead.
  */
 public final class SpecJson {
   private static final ObjectMapper MAPPER =
@@ -30,13 +30,13 @@ public final class SpecJson {
     return new SimpleModule("go-numbers").addSerializer(double.class, new GoFloatSerializer());
   }
 
-  /** Returns a spec as the API shows it. */
+  /** Returns the spec's JSON, as the API shows it. */
   public static JsonNode tree(Record spec) {
     return MAPPER.valueToTree(spec);
   }
 
   /**
-   * Reads a spec as the API shows it; unknown fields are dropped.
+   * Parses a spec from the API's JSON; unknown fields are dropped.
    *
    * @throws IllegalArgumentException if a field has the wrong type
    */
@@ -49,7 +49,7 @@ public final class SpecJson {
     }
   }
 
-  /** Returns a spec as it is read from the log, where an empty list is like none. */
+  /** Round-trips a spec through JSON, as the event log does, so empty lists become absent. */
   public static <T extends Record> T reread(T spec, Class<T> type) {
     return read(MAPPER.valueToTree(spec), type);
   }

@@ -8,7 +8,7 @@ import com.fasterxml.jackson.datatype.jsr310.JavaTimeModule;
 
 /** The mapper for a node's files: times are in ISO 8601, and unknown fields are ignored. */
 public final class StoredJson {
-  /** Must not be configured, as other releases read what it writes. */
+  /** Must not be reconfigured, because other releases read the files that it writes. */
   public static final ObjectMapper MAPPER =
       JsonMapper.builder()
           .addModule(new JavaTimeModule())

@@ -1,4 +1,4 @@
-/** Marks the types that are written in the JSON form of Docker's API. */
+/** Jackson annotations and mappers for the JSON of Docker's API and of stored files. */
 @NullMarked
 package io.skep.model.json;
 

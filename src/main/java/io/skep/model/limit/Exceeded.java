@@ -2,11 +2,7 @@ package io.skep.model.limit;
 
 import io.skep.model.Rejection;
 
-/**
- * The refusal of a value above a limit.
- *
- * @param what names the value for the client
- */
+/** The rejection of a value that exceeds a configured limit. */
 public record Exceeded(Limit limit, String what, long value, long most) implements Rejection {
   @Override
   public Code code() {

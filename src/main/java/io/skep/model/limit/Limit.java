@@ -2,7 +2,7 @@ package io.skep.model.limit;
 
 import java.util.Locale;
 
-/** A size, count, depth or rate that clients cannot exceed. Each has a setting. */
+/** A size, count, depth or rate that clients cannot exceed. Each has a configuration setting. */
 public enum Limit {
   REQUEST_BYTES(Unit.BYTES, 8 << 20, 1 << 30),
   JSON_DEPTH(Unit.COUNT, 100, 1_000),
@@ -27,7 +27,6 @@ public enum Limit {
   WHAT_IF_NODES(Unit.COUNT, 1_000),
   WHAT_IF_TIME(Unit.SECONDS, 600);
 
-  /** What the number of a limit stands for. */
   enum Unit {
     COUNT,
     BYTES,
@@ -36,10 +35,9 @@ public enum Limit {
 
   final Unit unit;
 
-  /** The default; 0 if that follows from the size of the heap. */
+  /** 0 if the default is derived from the heap size. */
   final long usual;
 
-  /** The highest value that the setting may have. */
   final long highest;
 
   Limit(Unit unit, long usual) {
@@ -52,7 +50,6 @@ public enum Limit {
     this.highest = highest;
   }
 
-  /** The full name of its setting. */
   public String setting() {
     return "skep.limits." + name().toLowerCase(Locale.ROOT).replace('_', '-');
   }

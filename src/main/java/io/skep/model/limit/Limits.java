@@ -8,12 +8,12 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.function.LongSupplier;
 
-/** The value of each {@link Limit}. Immutable. */
+/** The configured value of each {@link Limit}. Immutable. */
 public final class Limits {
-  /** The defaults, for the heap of this process. */
+  /** The defaults for the heap size of this process. */
   public static final Limits DEFAULT = of(ConfigFactory.empty());
 
-  /** The heap that is set aside for each task: for itself, its predecessors and its events. */
+  /** The heap budget per task: for the task, its predecessors and its events. */
   private static final long TASK_BYTES = 16 << 10;
 
   private static final long SHARES_OF_HEAP = 4;
@@ -24,15 +24,13 @@ public final class Limits {
     this.values = values;
   }
 
-  /** Reads the settings for the heap of this process; see {@link #of(Config, long)}. */
   public static Limits of(Config all) {
     return of(all, Runtime.getRuntime().maxMemory());
   }
 
   /**
-   * Reads the settings. Those that are missing have their defaults.
+   * Reads the limits; a missing setting has its default, which may depend on the heap size.
    *
-   * @param heap the largest size of the heap in bytes
    * @throws IllegalArgumentException if a value is out of range
    */
   public static Limits of(Config all, long heap) {
@@ -75,33 +73,27 @@ public final class Limits {
     return value;
   }
 
-  /** Returns these limits with another value for one. */
   public Limits with(Limit limit, long value) {
     Map<Limit, Long> next = new EnumMap<>(values);
     next.put(limit, value);
     return new Limits(next);
   }
 
-  /** The highest value that is allowed: a count, bytes or seconds. */
+  /** Returns the highest allowed value: a count, bytes or seconds. */
   public long most(Limit limit) {
     return Objects.requireNonNull(values.get(limit));
   }
 
-  /**
-   * Refuses a value above a limit.
-   *
-   * @param what names the value for the client
-   */
+  /** Returns a rejection if the value exceeds the limit. */
   public Optional<Exceeded> check(Limit limit, String what, long value) {
     return value > most(limit) ? Optional.of(exceeded(limit, what, value)) : Optional.empty();
   }
 
-  /** Like {@link #check}, but what is above the limit already may stay as it is, or shrink. */
+  /** Like {@link #check}, but a value that already exceeded the limit may stay or shrink. */
   public Optional<Exceeded> checkGrowth(Limit limit, String what, long value, LongSupplier before) {
     return check(limit, what, value).filter(above -> value > before.getAsLong());
   }
 
-  /** The refusal of a value that is known to be too high. */
   public Exceeded exceeded(Limit limit, String what, long value) {
     return new Exceeded(limit, what, value, most(limit));
   }

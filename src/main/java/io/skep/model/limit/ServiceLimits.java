@@ -12,7 +12,7 @@ import java.util.function.ToLongFunction;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/** The limits of a single service. */
+/** Checks a single service's spec against the configured limits. */
 public final class ServiceLimits {
   private static final String AUTOSCALE_MAX = "io.skep.autoscale.max";
   private static final Pattern NUMBER = Pattern.compile("\\d{1,18}(\\.\\d*)?");
@@ -20,9 +20,9 @@ public final class ServiceLimits {
   private ServiceLimits() {}
 
   /**
-   * Refuses a spec above a limit, unless the service was at least as far above it before.
+   * Rejects a spec that exceeds a limit, unless it was already at least as far above it.
    *
-   * @param before the present spec; null for a new service
+   * @param before the current spec; null for a new service
    */
   public static Optional<Exceeded> check(
       Limits limits, @Nullable ServiceSpec before, ServiceSpec spec) {
@@ -56,8 +56,8 @@ public final class ServiceLimits {
   }
 
   /**
-   * Returns why a stored service gets no further slots; empty if it does. Such a service comes from
-   * a version without limits, or from a time with higher ones.
+   * Returns the exceeded limit that keeps a stored service from getting more slots, if any. Such a
+   * service was created by a release without limits, or while the limits were higher.
    */
   public static Optional<Exceeded> hold(Limits limits, ServiceSpec spec) {
     long tasks = atOnce(spec);
@@ -74,12 +74,11 @@ public final class ServiceLimits {
                         memory(spec, tasks)));
   }
 
-  /** The slots that a spec asks for; 0 for global services, which have one on each node. */
+  /** Returns the number of slots in the spec; 0 for a global service, which has one per node. */
   public static long tasks(ServiceSpec spec) {
     return Math.max(replicas(spec), completions(spec));
   }
 
-  /** How many of its tasks run at the same time. */
   private static long atOnce(ServiceSpec spec) {
     ReplicatedJob job = job(spec);
     return job == null ? replicas(spec) : Math.min(concurrent(job), completions(spec));

@@ -7,20 +7,15 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.io.UncheckedIOException;
 
-/**
- * How large a spec is.
- *
- * @param bytes the length of its JSON
- * @param memory an estimate of the heap that it takes, in bytes
- */
+/** The size of a spec: the length of its JSON, and an estimate of its heap usage in bytes. */
 public record Size(long bytes, long memory) {
-  /** What each name and each value takes on the heap besides its text. */
+  /** The heap overhead of each field name and each value, besides its text. */
   private static final long PER_VALUE = 32;
 
   private static final ObjectMapper JSON =
       JsonMapper.builder().addModule(new JavaTimeModule()).build();
 
-  /** Measures a record, or a list of them, without keeping its JSON. */
+  /** Measures a record, or a list of records, without buffering its JSON. */
   public static Size of(Object spec) {
     Counter counter = new Counter();
     try {
@@ -31,7 +26,7 @@ public record Size(long bytes, long memory) {
     return new Size(counter.bytes, counter.bytes + counter.values * PER_VALUE);
   }
 
-  /** Takes each separator for a value, also those within texts. */
+  /** Counts bytes, and estimates the values by counting separators, even those in strings. */
   private static final class Counter extends OutputStream {
     long bytes;
     long values;

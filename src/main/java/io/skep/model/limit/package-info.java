@@ -1,4 +1,4 @@
-/** The limits on what clients may ask for; see {@code docs/reference/limits.md}. */
+/** The limits on what clients may request; see {@code docs/reference/limits.md}. */
 @NullMarked
 package io.skep.model.limit;
 

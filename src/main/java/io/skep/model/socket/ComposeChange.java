@@ -2,7 +2,10 @@ package io.skep.model.socket;
 
 import java.util.Optional;
 
-/** What Docker Compose may try to do to a stack, with the commands that do it instead. */
+/**
+ * The operations that Docker Compose may attempt on a Skep stack. Skep refuses them, and suggests
+ * the commands to use instead.
+ */
 public enum ComposeChange {
   CREATE(
       "To apply its files, run 'skep deploy %1$s'. For a one-off command, use 'docker compose run --no-deps' or 'skep run'"),
@@ -15,7 +18,7 @@ public enum ComposeChange {
   STOP(
       "To stop it, run 'skep stop %1$s', or name a service, as in %1$s_SERVICE. To remove it, run 'docker stack rm %1$s'"),
   KILL("To stop it, run 'skep stop %1$s'. To send a signal to a container, use 'docker kill'"),
-  /** Compose 1 sees no tasks, so it would do nothing and exit with 0. */
+  /** Compose 1 does not see tasks, so it would otherwise do nothing and exit with 0. */
   LIST_BY_COMPOSE_1(
       "Compose 1 cannot show it either; use a newer Compose, 'docker stack ps %1$s', 'skep logs %1$s' or 'skep stop %1$s'"),
   REMOVE("To remove it but not its volumes, run 'docker stack rm %1$s'");
@@ -26,9 +29,7 @@ public enum ComposeChange {
     this.remedy = remedy;
   }
 
-  /**
-   * Returns the change that {@code POST /containers/ID/OPERATION} makes; empty if it makes none.
-   */
+  /** Returns the change that {@code POST /containers/ID/OPERATION} makes; empty if none. */
   public static Optional<ComposeChange> ofContainer(String operation) {
     return Optional.ofNullable(
         switch (operation) {
@@ -41,20 +42,19 @@ public enum ComposeChange {
         });
   }
 
-  /** Whether {@code docker compose down} may have asked for it. */
+  /** Whether the request may have come from {@code docker compose down}. */
   public boolean isPartOfDown() {
     return this == STOP || this == REMOVE || this == LIST_BY_COMPOSE_1;
   }
 
-  /** Returns the message that refuses it. */
   public String refusal(String stack) {
     return ("%1$s is a stack, which Compose cannot change. " + remedy).formatted(stack);
   }
 
   /**
-   * Returns the message for a host that still has containers from before the take-over.
+   * Returns the refusal for a host that still has the Compose containers that the stack replaced.
    *
-   * @param engine the address of the engine's own socket, at which Compose sees only those
+   * @param engine the address of the engine's own socket, where Compose sees only those containers
    */
   public String refusal(String stack, String engine) {
     return "%s. To remove only the old containers, run 'docker -H %s compose down' on their host, without --volumes"

@@ -5,19 +5,16 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 
-/** What a worker can tell from the containers of its tasks, as it has no view of the swarm. */
+/** Looks up tasks by their containers on this host, for a worker, which has no swarm state. */
 public record HostTasks(List<HostContainer> containers) {
-  /**
-   * Finds a container by {@code SERVICE.SLOT} or Compose's name: the one that runs, else the
-   * newest.
-   */
+  /** Finds a container by {@code SERVICE.SLOT} or Compose name: a running one, else the newest. */
   public Optional<HostContainer> named(String asked) {
     return containers.stream()
         .filter(each -> each.isTaskCalled(asked))
         .max(Comparator.comparing(HostContainer::running).thenComparing(HostContainer::created));
   }
 
-  /** Whether several services have a container of this name. */
+  /** Whether containers of several services match the name. */
   public boolean isShared(String asked) {
     return containers.stream()
             .filter(each -> each.isTaskCalled(asked))
@@ -27,7 +24,7 @@ public record HostTasks(List<HostContainer> containers) {
         > 1;
   }
 
-  /** Returns the service that has taken the place of a container of Compose. */
+  /** Returns the service that has replaced a container created by Docker Compose. */
   public Optional<String> successorOf(HostContainer old) {
     return containers.stream()
         .filter(HostTasks::isOfComposeFile)
@@ -35,7 +32,7 @@ public record HostTasks(List<HostContainer> containers) {
         .findFirst();
   }
 
-  /** Release 0.4.0 has marked only the containers that have Compose's rules. */
+  /** Checks both labels, because release 0.4.0 set only the second one. */
   private static boolean isOfComposeFile(HostContainer task) {
     return task.labels().containsKey(ComposeService.NAME_LABEL)
         || task.labels().containsKey(ComposeService.LABEL);

@@ -4,18 +4,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/**
- * The filter {@code label} of an engine's lists.
- *
- * @param terms each is {@code KEY} or {@code KEY=VALUE}, and all must hold
- */
+/** Docker's {@code label} list filter. All terms, {@code KEY} or {@code KEY=VALUE}, must match. */
 public record LabelFilter(List<String> terms) {
-  /** Takes it from all filters of a request. */
   public static LabelFilter of(Map<String, List<String>> filters) {
     return new LabelFilter(filters.getOrDefault("label", List.of()));
   }
 
-  /** Returns the value that a label must have; empty if any will do. */
+  /** Returns the value that the label must have; empty if the filter requires none. */
   public Optional<String> value(String key) {
     return terms.stream()
         .filter(term -> term.startsWith(key + "="))
@@ -23,7 +18,6 @@ public record LabelFilter(List<String> terms) {
         .findFirst();
   }
 
-  /** Whether an object with these labels passes. */
   public boolean passes(Map<String, String> labels) {
     return terms.stream()
         .map(term -> term.split("=", 2))

@@ -6,25 +6,24 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Finds the plain containers that mount the engine's own socket. Beside Skep, they see an engine
- * that is in no swarm, and most programs then do something else without a word.
+ * Detects standalone containers that mount the engine's own socket instead of Skep's. They see an
+ * engine that is not in a swarm, and most programs then silently behave differently.
  */
 public final class LoneEngine {
   private static final String TASK = "com.docker.swarm.task.id";
 
   private LoneEngine() {}
 
-  /** The same as {@link #isSeenBy(Map, Collection, Collection)} for an engine at its usual path. */
+  /** Checks a container on a host whose engine listens at Docker's default socket path. */
   public static boolean isSeenBy(Map<String, String> labels, Collection<String> sources) {
     return isSeenBy(labels, sources, List.of(SocketPaths.USUAL));
   }
 
   /**
-   * Whether a container sees a lone engine without having asked for it. A task does not count, as
-   * its service decides what it gets.
+   * Whether a container mounts the engine's socket without having opted in by label. Tasks do not
+   * count, because their service decides which socket they get.
    *
-   * @param sources those of its mounts, as the engine itself lists them
-   * @param engine the paths at which the engine answers
+   * @param sources the sources of the container's mounts, as the engine itself lists them
    */
   public static boolean isSeenBy(
       Map<String, String> labels, Collection<String> sources, Collection<String> engine) {

@@ -4,22 +4,22 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 import org.jspecify.annotations.Nullable;
 
-/** The paths of Docker's socket, and their spellings. */
+/** The paths of Docker's socket, and their normalization. */
 public final class SocketPaths {
   /** Where programs expect Docker's socket. */
   public static final String USUAL = "/run/docker.sock";
 
-  /** Where the engine's socket is while the usual path is Skep's. */
+  /** Where the engine listens while Skep has taken over the default path. */
   public static final String MOVED = "/run/docker-engine.sock";
 
   private SocketPaths() {}
 
-  /** Whether these are spellings of one path, given that {@code /var/run} is {@code /run}. */
+  /** Whether both name the same path, given that {@code /var/run} is {@code /run}. */
   public static boolean same(@Nullable String one, String other) {
     return one != null && plain(one).equals(plain(other));
   }
 
-  /** Returns an absolute path without dots and repeated slashes, and any other text as it is. */
+  /** Removes dot segments and repeated slashes from an absolute path; leaves other text alone. */
   public static String clean(String path) {
     if (!path.startsWith("/")) {
       return path;

@@ -1,4 +1,4 @@
-/** Docker's socket on a host: its paths, and which containers reach only the engine through it. */
+/** Docker's socket on a host: its paths, and the containers as Docker clients see them there. */
 @NullMarked
 package io.skep.model.socket;
 

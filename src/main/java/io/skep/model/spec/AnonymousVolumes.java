@@ -13,27 +13,24 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The service label by which each slot keeps its volumes without a name, also those of its image,
- * from one task to the next. Its value is {@code keep}, {@code discard}, or a list of the volumes
- * that the slots have had before, which also keeps all others.
+ * The service label that makes each slot keep its anonymous volumes, including those that the image
+ * declares, from one task to the next. Its value is {@code keep}, {@code discard}, or a list of
+ * existing volumes for the slots to adopt, which implies {@code keep}.
  */
 public final class AnonymousVolumes {
-  /** The label. */
   public static final String LABEL = "io.skep.volumes.anonymous";
 
-  /** Stands for all such volumes of a slot among its homes; no volume can have this name. */
+  /** The placeholder name for all anonymous volumes of a slot; no real volume can have it. */
   public static final String SOURCE = "(anonymous)";
 
-  /** The value that keeps them. */
   public static final String KEEP = "keep";
 
-  /** The value by which each task gets empty ones. */
   public static final String DISCARD = "discard";
 
   private static final Pattern ENTRY =
       Pattern.compile("\\G(\\d{1,9}):(/.{0,4096}?)=([0-9a-f]{64})(?:,|$)");
 
-  /** A volume of an earlier container, which a slot mounts if its node has it. */
+  /** An anonymous volume of a previous container, which the slot mounts if its node has it. */
   public record Adopted(long slot, String target, String volume) {
     private String text() {
       return slot + ":" + target + "=" + volume;
@@ -42,12 +39,12 @@ public final class AnonymousVolumes {
 
   private AnonymousVolumes() {}
 
-  /** Whether a service with these labels keeps them. */
+  /** Whether a service with these labels keeps its anonymous volumes. */
   public static boolean areKept(@Nullable Map<String, String> labels) {
     return labels != null && (KEEP.equals(labels.get(LABEL)) || !adopted(labels).isEmpty());
   }
 
-  /** Returns the volumes that these labels list. */
+  /** Returns the volumes that the label lists for adoption. */
   public static List<Adopted> adopted(@Nullable Map<String, String> labels) {
     return ENTRY
         .matcher(labels == null ? "" : labels.getOrDefault(LABEL, ""))
@@ -56,7 +53,7 @@ public final class AnonymousVolumes {
         .toList();
   }
 
-  /** Returns the value of the label that keeps all volumes, and adopts these. */
+  /** Returns the label value that keeps all volumes and adopts the given ones. */
   public static String value(List<Adopted> adopted) {
     return adopted.isEmpty()
         ? KEEP
@@ -64,8 +61,8 @@ public final class AnonymousVolumes {
   }
 
   /**
-   * Returns the name of a slot's own volume. It depends on the stack, so that a role which is
-   * limited to one stack cannot reach what a namesake in another has left.
+   * Returns the name for a slot's anonymous volume. It depends on the stack, so that a role limited
+   * to one stack cannot reach the data of a same-named service in another stack.
    */
   public static String name(String service, Map<String, String> labels, long slot, String target) {
     byte[] digest = Sha256.of(labels.getOrDefault(StackSpec.NAMESPACE, "") + "\n" + target);
@@ -73,17 +70,17 @@ public final class AnonymousVolumes {
     return "%s.%d.%.32s-%s".formatted(service, slot, last, HexFormat.of().formatHex(digest, 0, 8));
   }
 
-  /** Returns the target of a mount in the form by which its volume is known. */
+  /** Normalizes a mount's target path, by which its volume is identified. */
   public static String clean(@Nullable String path) {
     return String.valueOf(path).replaceAll("/(\\.?/)+", "/").replaceFirst("(?<=.)/\\.?$", "");
   }
 
-  /** Whether a volume is one that a slot of this service keeps, or one without a name. */
+  /** Whether the volume is anonymous, or has a name that {@link #name} gives for this service. */
   public static boolean isOne(String volume, String service) {
     return volume.matches("[0-9a-f]{64}|" + Pattern.quote(service) + "\\.\\d+\\..*-[0-9a-f]{16}");
   }
 
-  /** Returns an earlier spec with the label of the present one, as going back must lose no data. */
+  /** Carries the current spec's label over to an older spec, so that a rollback loses no data. */
   public static ServiceSpec keptIn(ServiceSpec earlier, ServiceSpec present) {
     return earlier.label(LABEL).filter(value -> !value.equals(KEEP)).isEmpty()
             && areKept(present.labels())
@@ -91,7 +88,6 @@ public final class AnonymousVolumes {
         : earlier;
   }
 
-  /** Returns what is wrong with the label. */
   public static Optional<SpecFault> check(ServiceSpec spec) {
     return spec.label(LABEL)
         .filter(value -> !value.equals(DISCARD) && !value.equals(value(adopted(spec.labels()))))

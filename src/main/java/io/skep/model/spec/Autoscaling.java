@@ -12,27 +12,25 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * What the labels {@code io.skep.autoscale.*} of a service ask for.
+ * A service's autoscaling policy, from its {@code io.skep.autoscale.*} labels.
  *
- * @param targets the load that one task should have, by metric
- * @param query the PromQL query of {@link Metric#QUERY}; empty without that metric
- * @param cooldown the least time between a change of the service and its next scaling
+ * @param targets the desired load per task, by metric
+ * @param query the PromQL query for {@link Metric#QUERY}; empty without that metric
+ * @param cooldown the minimum time between a change of the service and its next scaling
  */
 public record Autoscaling(
     long min, long max, Map<Metric, Double> targets, String query, Duration cooldown) {
-  /** The start of all its labels. */
   public static final String PREFIX = "io.skep.autoscale.";
 
   private static final Duration COOLDOWN = Duration.ofMinutes(2);
   private static final Pattern NUMBER = Pattern.compile("\\d{1,9}(\\.\\d+)?");
 
-  /** What is measured. */
   public enum Metric {
     /** In percent of a core. */
     CPU("cpu"),
-    /** In MiB, without inactive files. */
+    /** In MiB, without the inactive file cache. */
     MEMORY("memory"),
-    /** The value of the query, which is that of all tasks together. */
+    /** The result of the PromQL query, which is the total over all tasks. */
     QUERY("target");
 
     private final String key;
@@ -42,18 +40,17 @@ public record Autoscaling(
     }
   }
 
-  /** Whether the spec has any of the labels, be they right or wrong. */
+  /** Whether the spec has any autoscaling label, valid or not. */
   public static boolean isAsked(ServiceSpec spec) {
     return Immutable.sortedOrEmpty(spec.labels()).keySet().stream()
         .anyMatch(key -> key.startsWith(PREFIX));
   }
 
-  /** Reads the labels; empty if there are none, or if they have a {@link #fault}. */
+  /** Parses the labels; empty if there are none, or if they are invalid. */
   public static Optional<Autoscaling> of(ServiceSpec spec) {
     return isAsked(spec) && fault(spec).isEmpty() ? Optional.of(read(spec)) : Optional.empty();
   }
 
-  /** Returns the first fault of the labels. */
   public static Optional<SpecFault> fault(ServiceSpec spec) {
     if (!isAsked(spec)) {
       return Optional.empty();
@@ -66,7 +63,7 @@ public record Autoscaling(
         .or(() -> faultOfWhole(spec, read(spec)));
   }
 
-  /** Returns the nearest number within the bounds. A service that was stopped with 0 stays so. */
+  /** Clamps a replica count to the bounds, but leaves a service that is scaled to 0 stopped. */
   public long within(long replicas) {
     return replicas == 0 ? 0 : Math.clamp(replicas, min, max);
   }

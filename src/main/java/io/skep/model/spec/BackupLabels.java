@@ -10,35 +10,34 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * The labels of a job that backs up local volumes. Skep does not look into the backup: it runs the
- * job where the data are, and takes an exit code of 0 for the job's word.
+ * The labels of a job that backs up local volumes. Skep does not inspect the backup: it runs the
+ * job on the node that has the data, and trusts an exit code of 0.
  */
 public final class BackupLabels {
-  /** {@code true}: a completed run is a backup of the volumes that the job mounts read-only. */
+  /** If {@code true}, a completed run counts as a backup of the job's read-only volumes. */
   public static final String BACKUP = "io.skep.backup";
 
-  /** The command that fills those volumes from the backup, with spaces between its words. */
+  /** The space-separated command that restores those volumes from the backup. */
   public static final String RESTORE = "io.skep.backup.restore";
 
-  /** On the one-off task of a restore: the slot whose volumes it fills, such as {@code db.1}. */
+  /** On a restore's one-off task: the slot whose volumes it restores, such as {@code db.1}. */
   public static final String RESTORES = "io.skep.run.restores";
 
-  /** The variable with the time since which the data exist; it is the same in all their backups. */
+  /** The environment variable with the data's creation time, the same for all its backups. */
   public static final String DATA_SINCE = "SKEP_DATA_SINCE";
 
-  /** The variable of a restore that is {@code true} if the slot still has its data. */
+  /** A restore's environment variable that is {@code true} if the slot still has its data. */
   public static final String DATA_PRESENT = "SKEP_DATA_PRESENT";
 
   private static final String RESTORED = ".restored-";
 
   private BackupLabels() {}
 
-  /** Whether a service is a backup job. */
   public static boolean isBackup(ServiceSpec spec) {
     return spec.runsToCompletion() && spec.label(BACKUP).filter("true"::equals).isPresent();
   }
 
-  /** Returns the local volumes that a task mounts as a whole and read-only. */
+  /** Returns the local volumes that a task mounts read-only and without a subpath. */
   public static List<String> volumes(TaskSpec task) {
     List<String> onlyRead = LocalVolumes.onlyRead(task);
     return mounts(task).stream()
@@ -57,7 +56,7 @@ public final class BackupLabels {
     return Optional.ofNullable(task.containerSpec()).map(ContainerSpec::mounts).orElse(List.of());
   }
 
-  /** Returns the words of a job's restore command; none if it has no such label. */
+  /** Returns the arguments of a job's restore command; empty if it has no such label. */
   public static List<String> restoreCommand(ServiceSpec job) {
     return job.label(RESTORE).stream()
         .flatMap(command -> Stream.of(command.split("\\s+")))
@@ -65,19 +64,20 @@ public final class BackupLabels {
         .toList();
   }
 
-  /** Returns the name of the volume that a task fills for another, which it later replaces. */
+  /** Returns the name of the volume that a restore task fills, to replace {@code volume} later. */
   public static String restoredName(String volume, String task) {
     return volume + RESTORED + task;
   }
 
-  /** Whether a volume has a name from {@link #restoredName}. */
+  /** Whether {@code copy} is a {@link #restoredName} of the volume. */
   public static boolean isRestored(String copy, String volume) {
     return copy.startsWith(volume + RESTORED);
   }
 
   /**
-   * Returns a job's task with new, writable volumes in place of these, and without the others that
-   * it backs up. No service knows the new names, so none can start on a half-filled volume.
+   * Turns a backup task into a restore task: replaces the given volumes with new, writable ones,
+   * and drops the other backed-up volumes. No service knows the new names, so none can start on a
+   * half-restored volume.
    */
   public static TaskSpec restoring(TaskSpec job, List<String> volumes) {
     List<String> all = LocalVolumes.onlyRead(job);
@@ -104,7 +104,7 @@ public final class BackupLabels {
     return job.withContainer(container -> container.withMounts(mounts));
   }
 
-  /** Returns a task with one more variable. */
+  /** Returns the task with the environment variable set. */
   public static TaskSpec withVariable(TaskSpec task, String name, Object value) {
     return task.withContainer(
         own ->
@@ -118,7 +118,7 @@ public final class BackupLabels {
                 own.mounts()));
   }
 
-  /** Returns why the labels of a service have no effect. */
+  /** Returns a warning if the service has backup labels that have no effect. */
   public static Optional<String> warning(ServiceSpec spec) {
     TaskSpec task = spec.taskTemplate();
     boolean isAsked = spec.label(BACKUP).isPresent() || spec.label(RESTORE).isPresent();

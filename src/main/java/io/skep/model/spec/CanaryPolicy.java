@@ -9,26 +9,24 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How a service tries an update, by its labels.
+ * A service's policy for canary updates, from its labels.
  *
- * @param count how many new tasks run beside the old ones
- * @param promoteAfter how long all must be healthy to be promoted; null if only a user promotes
- * @param deadline how long after the update they are taken back; null for no limit
+ * @param count how many new tasks (canaries) run beside the old ones
+ * @param promoteAfter how long all canaries must be healthy to be promoted; null for manual only
+ * @param deadline how long after the update unpromoted canaries are rolled back; null for never
  */
 public record CanaryPolicy(
     long count, @Nullable Duration promoteAfter, @Nullable Duration deadline) {
   /** The label with the number of canaries; 0 means none. */
   public static final String LABEL = "io.skep.canary";
 
-  /** The label with {@link #promoteAfter}. */
   public static final String PROMOTE_AFTER = "io.skep.canary.promote-after";
 
-  /** The label with the {@link #deadline}. */
   public static final String DEADLINE = "io.skep.canary.deadline";
 
   private static final long MOST = 1_000;
 
-  /** Returns the policy of a spec; empty if it asks for no canaries, or has a fault. */
+  /** Returns the spec's policy; empty if it asks for no canaries, or its labels are invalid. */
   public static Optional<CanaryPolicy> of(ServiceSpec spec) {
     return count(spec)
         .filter(count -> count > 0 && fault(spec).isEmpty())
@@ -37,7 +35,7 @@ public record CanaryPolicy(
                 new CanaryPolicy(count, duration(spec, PROMOTE_AFTER), duration(spec, DEADLINE)));
   }
 
-  /** Returns a fault that the spec before it lacks, as an earlier release took any label. */
+  /** Validates the labels. Tolerates an unchanged error, because older releases did not check. */
   public static Optional<SpecFault> fault(@Nullable ServiceSpec before, ServiceSpec spec) {
     Optional<String> fault = fault(spec);
     return fault

@@ -1,6 +1,6 @@
 package io.skep.model.spec;
 
-/** The labels that Docker Compose gives to what it creates. */
+/** The labels that Docker Compose sets on its containers, networks and volumes. */
 public final class ComposeLabels {
   public static final String PROJECT = "com.docker.compose.project";
   public static final String SERVICE = "com.docker.compose.service";

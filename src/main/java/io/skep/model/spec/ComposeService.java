@@ -10,14 +10,16 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The container label of a task that behaves as under Docker Compose. A failing health check does
- * not stop it, it gets connections while its service has no healthy task, and within it the
- * service's name, which is the label's value, stands for its own address.
+ * The labels and names of services that come from a Compose file.
+ *
+ * <p>A task with the container label {@link #LABEL} behaves as under Docker Compose: a failing
+ * health check does not stop it, it receives connections while its service has no healthy task, and
+ * inside it the service's name (the label's value) resolves to its own address.
  */
 public final class ComposeService {
   public static final String LABEL = "io.skep.compose.service";
 
-  /** The service label that has the value {@code compose} in a stack that is read as Compose. */
+  /** The service label whose value is {@code compose} if the stack's files are read as Compose. */
   public static final String FORMAT_LABEL = "io.skep.format";
 
   /** The service label with the {@code container_name} of a Compose file. */
@@ -26,22 +28,22 @@ public final class ComposeService {
   /** The container label with the result of {@link #containerName}. */
   public static final String NAME_LABEL = "io.skep.compose.name";
 
-  /** The service label of a Compose file that names the release whose rules have converted it. */
+  /** The service label that names the release whose rules converted the Compose file. */
   public static final String RULES_LABEL = "io.skep.compose.rules";
 
-  /** Of a service or network. */
+  /** The maximum length of a service or network name. */
   public static final int MAX_NAME_LENGTH = 63;
 
   private static final int DIGEST_BYTES = 3;
 
   private ComposeService() {}
 
-  /** Returns the full name of a service of a Compose file, which cannot have its key's dots. */
+  /** Returns the swarm service name for a Compose service key, with dots replaced by dashes. */
   public static String fullName(String stack, String key) {
     return shortened(stack + "_" + key.replace('.', '-'), MAX_NAME_LENGTH);
   }
 
-  /** Cuts a name that is longer than a swarm allows, and ends it with a digest of the whole. */
+  /** Truncates a name that is too long, and appends a hash of the full name. */
   public static String shortened(String name, int maxLength) {
     if (name.length() <= maxLength) {
       return name;
@@ -51,8 +53,8 @@ public final class ComposeService {
   }
 
   /**
-   * Returns the key that a service of a stack has in its files; empty for any other service. Only a
-   * container label has a key with a dot, or one that is too long for the name.
+   * Returns a stack service's key in its Compose files; empty for other services. Prefers the
+   * container label, because the name cannot preserve a key that has dots or is too long.
    */
   public static Optional<String> key(String service, Map<String, String> labels, TaskSpec task) {
     ContainerSpec container = task.containerSpec();
@@ -84,8 +86,8 @@ public final class ComposeService {
   }
 
   /**
-   * Release 0.4.0 kept the container's name only as the network alias that follows the service's
-   * key, and added none if the two are the same.
+   * Recovers {@code container_name} from a spec of release 0.4.0, which stored it only as the
+   * network alias after the service's key, and added no alias if the two were equal.
    */
   private static Optional<String> nameInAliases(
       String key, Map<String, String> labels, TaskSpec task) {
@@ -98,18 +100,18 @@ public final class ComposeService {
         .findFirst();
   }
 
-  /** Whether it comes from a Compose file, even if its tasks keep Swarm's rules. */
+  /** Whether the service comes from a Compose file, even if its tasks follow Swarm's rules. */
   public static boolean isOfComposeFile(ServiceSpec spec) {
     return spec.label(FORMAT_LABEL).filter("compose"::equals).isPresent();
   }
 
-  /** Whether the task has the label. */
+  /** Whether the task has {@link #LABEL}, and so behaves as under Compose. */
   public static boolean is(TaskSpec task) {
     ContainerSpec container = task.containerSpec();
     return container != null && !name(container.labels()).isEmpty();
   }
 
-  /** Returns the name in the labels of a container's spec; empty if there is none. */
+  /** Returns the value of {@link #LABEL}; empty if it is missing or invalid. */
   public static String name(@Nullable Map<String, String> labels) {
     String name = labels == null ? null : labels.get(LABEL);
     return name != null && name.matches("[\\w.-]{1,253}") ? name : "";

@@ -13,8 +13,8 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The options of {@code docker run} for which a service spec has no field. Each is a label of the
- * containers. Only the spec counts, never the labels that a container inherits from its image.
+ * The {@code docker run} options that a service spec has no field for. Each is set by a container
+ * label. Only labels in the spec count, never those that a container inherits from its image.
  */
 public enum ContainerOption {
   PRIVILEGED("io.skep.option.privileged", "true", "true"),
@@ -45,14 +45,14 @@ public enum ContainerOption {
       "io.skep.option.local-networks",
       Syntax.list(LocalNetwork.SYNTAX),
       "NAME[@ADDRESS] [ALIAS...]"),
-  /** Addresses that the task's overlay networks reserve as auxiliary ones. */
+  /** Static addresses, which the task's overlay networks must reserve as auxiliary addresses. */
   IP("io.skep.option.ip", Syntax.list(Syntax.IPV4), "IPv4 addresses"),
   CPU_SHARES("io.skep.option.cpu-shares", "\\d{1,6}", "a whole number below 1000000"),
   CPUSET_CPUS(
       "io.skep.option.cpuset-cpus",
       Syntax.list("\\d{1,4}(-\\d{1,4})?"),
       "processors such as 0-2,5"),
-  /** The engine's soft limit, without the reservation on a node that a spec's field also makes. */
+  /** The engine's soft limit only. Unlike the spec's field, it reserves nothing on the node. */
   MEMORY_RESERVATION("io.skep.option.memory-reservation", "\\d{1,18}", "a number of bytes"),
   DOMAINNAME("io.skep.option.domainname", "[\\w.-]{1,64}", "a domain of up to 64 characters"),
   EXPOSE("io.skep.option.expose", Syntax.list("\\d{1,5}/(tcp|udp|sctp)"), "ports such as 80/tcp"),
@@ -64,12 +64,12 @@ public enum ContainerOption {
   /** Drops the entrypoint of the image. */
   ENTRYPOINT("io.skep.option.entrypoint", "none", "none");
 
-  /** How a value begins that refers to the container of a service on the same node. */
+  /** The prefix of a value that refers to another service's container on the same node. */
   public static final String SERVICE = "service:";
 
   private static final int LONGEST = 16_000;
 
-  /** The parts of values. */
+  /** Regular expression fragments for the values. */
   static final class Syntax {
     static final String NAME = "\\w[\\w.-]*";
     static final String OTHER = "(service|container):" + NAME;
@@ -77,7 +77,7 @@ public enum ContainerOption {
 
     private Syntax() {}
 
-    /** Possessive, so that a long list does not fill the stack. */
+    /** A comma-separated list. Possessive, so that a long list cannot overflow the stack. */
     static String list(String item) {
       return item + "(?:," + item + ")*+";
     }
@@ -93,27 +93,25 @@ public enum ContainerOption {
     this.expected = expected;
   }
 
-  /** Returns the key of its label. */
   public String label() {
     return label;
   }
 
-  /** Returns its values in words. */
+  /** Describes the valid values, for error messages. */
   public String expected() {
     return expected;
   }
 
-  /** Returns what a swarm must allow, so that all its nodes know the option. */
+  /** Returns the feature that the swarm must allow, so that all nodes know the option. */
   public Feature feature() {
     return this == MEMORY_RESERVATION ? Feature.MEMORY_RESERVATION : Feature.CONTAINER_OPTIONS;
   }
 
-  /** Whether it can have this value. */
   public boolean takes(String value) {
     return value.length() <= LONGEST && syntax.matcher(value).matches();
   }
 
-  /** Whether this value lets a container reach its host or another container. */
+  /** Whether this value gives a container access to its host or to another container. */
   public boolean reachesOut(String value) {
     return switch (this) {
       case IP, CPU_SHARES, CPUSET_CPUS, MEMORY_RESERVATION, DOMAINNAME, EXPOSE, PULL, ENTRYPOINT ->
@@ -135,7 +133,7 @@ public enum ContainerOption {
     };
   }
 
-  /** Returns the options that a task asks for, valid or not. */
+  /** Returns the options that a task's labels set, valid or not. */
   public static Map<ContainerOption, String> of(@Nullable TaskSpec task) {
     ContainerSpec container = task == null ? null : task.containerSpec();
     Map<String, String> labels = container == null ? null : container.labels();
@@ -153,7 +151,6 @@ public enum ContainerOption {
     return Collections.unmodifiableMap(options);
   }
 
-  /** Returns what is wrong with the first invalid one of these options. */
   public static Optional<SpecFault> fault(Map<ContainerOption, String> options) {
     return options.entrySet().stream()
         .filter(each -> !each.getKey().takes(each.getValue()))

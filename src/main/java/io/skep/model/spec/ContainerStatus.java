@@ -8,11 +8,11 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The container behind a task.
+ * The status of a task's container.
  *
- * @param remoteVolumes those of {@link LocalVolumes#of} that the engine knows to be elsewhere; null
- *     if there are none
- * @param keptVolumes the {@link AnonymousVolumes} that its slot keeps; null if there are none
+ * @param remoteVolumes the volumes that look local in the spec ({@link LocalVolumes#of}), but that
+ *     the engine knows to be stored elsewhere; null if there are none
+ * @param keptVolumes the {@link AnonymousVolumes} that the task's slot keeps; null if none
  */
 @DockerJson
 public record ContainerStatus(
@@ -21,13 +21,11 @@ public record ContainerStatus(
     long exitCode,
     @Nullable List<String> remoteVolumes,
     @Nullable List<String> keptVolumes) {
-  /** Copies the list. */
   public ContainerStatus {
     remoteVolumes = Immutable.list(remoteVolumes);
     keptVolumes = Immutable.list(keptVolumes);
   }
 
-  /** A container without remote volumes. */
   public ContainerStatus(@Nullable String containerId, long pid, long exitCode) {
     this(containerId, pid, exitCode, null, null);
   }

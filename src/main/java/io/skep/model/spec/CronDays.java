@@ -12,8 +12,8 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * Reads the two fields of a cron expression that select days, with the signs {@code L}, {@code W}
- * and {@code #} of Quartz and Spring. Throws {@link IllegalArgumentException} for a fault.
+ * Parses the day-of-month and day-of-week fields of a cron expression, including the {@code L},
+ * {@code W} and {@code #} of Quartz and Spring. Throws {@link IllegalArgumentException} if invalid.
  */
 final class CronDays {
   private static final int WEEK = 7;
@@ -24,12 +24,10 @@ final class CronDays {
 
   private CronDays() {}
 
-  /** Returns the days that the field for the day of the month selects. */
   static Predicate<LocalDate> ofMonth(String list) {
     return any(list, CronDays::dayOfMonth);
   }
 
-  /** Returns the days that the field for the weekday selects. */
   static Predicate<LocalDate> ofWeek(String list) {
     return any(list, CronDays::weekday);
   }
@@ -58,7 +56,7 @@ final class CronDays {
     return day -> values.get(day.getDayOfMonth());
   }
 
-  /** The nearest of Monday to Friday is never in another month. */
+  /** Whether day is the Monday to Friday nearest to the target day, within the same month. */
   private static boolean isNearestWorkingDay(LocalDate day, int near) {
     int shift =
         switch (day.withDayOfMonth(near).getDayOfWeek()) {

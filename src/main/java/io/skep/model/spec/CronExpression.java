@@ -15,8 +15,8 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
- * The readings of a wall clock that a cron expression selects, by the rules of crontab(5). It knows
- * no time zones; see {@link Schedule}.
+ * A cron expression, which matches local date-times by the rules of crontab(5). Time zones are
+ * handled by {@link Schedule}.
  */
 final class CronExpression {
   private static final int FIELDS = 6;
@@ -61,10 +61,10 @@ final class CronExpression {
   }
 
   /**
-   * Reads the expressions of a text; throws {@link IllegalArgumentException} with what is wrong in
-   * it. There are several in {@code 0 9 * * * || 30 17 * * *}, and in {@code 0|30 9|17 * * *}.
+   * Parses one or more expressions, as in {@code 0 9 * * * || 30 17 * * *} or the equivalent {@code
+   * 0|30 9|17 * * *}. Throws {@link IllegalArgumentException} if the text is invalid.
    *
-   * @param olderRule see {@link Schedule#byOlderRule}
+   * @param olderRule whether to combine the two day fields as Skep 0.2.0 did, instead of as cron
    */
   static List<CronExpression> parse(String text, boolean olderRule) {
     List<CronExpression> all = new ArrayList<>();
@@ -102,22 +102,22 @@ final class CronExpression {
     return field.startsWith("*") || field.startsWith("?");
   }
 
-  /** Whether it names its times of day, so that daylight saving must not skip or repeat them. */
+  /** Whether hour and minute are explicit, so daylight saving must not skip or repeat a run. */
   boolean hasFixedTime() {
     return fixedTime;
   }
 
-  /** Whether it names both days of the month and weekdays, either of which is enough. */
+  /** Whether a day matches if either the day of the month or the weekday does. */
   boolean takesEitherDay() {
     return eitherDay;
   }
 
-  /** Whether cron and Skep 0.2.0 combine its two fields for days differently. */
+  /** Whether cron and Skep 0.2.0 combine the two day fields differently. */
   boolean isAmbiguous() {
     return ambiguous;
   }
 
-  /** Returns the first reading from a whole second on, and before the end. */
+  /** Returns the first match at or after {@code from}, a whole second, and before {@code end}. */
   Optional<LocalDateTime> first(LocalDateTime from, LocalDateTime end) {
     LocalTime earliest = from.toLocalTime();
     for (LocalDate day = from.toLocalDate(); day.atStartOfDay().isBefore(end); ) {

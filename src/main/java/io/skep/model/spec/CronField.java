@@ -11,7 +11,7 @@ import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
-/** A field of a cron expression. Its methods throw {@link IllegalArgumentException} for a fault. */
+/** A field of a cron expression. Its methods throw {@link IllegalArgumentException} on bad text. */
 enum CronField {
   SECOND(0, 59),
   MINUTE(0, 59),
@@ -43,7 +43,7 @@ enum CronField {
     return values;
   }
 
-  /** A range that ends below its start goes round, as {@code FRI-MON} does. */
+  /** Parses a range. One that ends below its start, like {@code FRI-MON}, wraps around. */
   private IntStream range(String text) {
     Matcher range = RANGE.matcher(text);
     if (text.isEmpty() || !range.matches()) {
@@ -78,7 +78,7 @@ enum CronField {
       String example = names.isEmpty() ? "" : ", or a name such as " + names.getFirst();
       throw fault(text, first + " to " + last + example);
     }
-    // As a name, Sunday begins the week. A range that ends with it goes round.
+    // The name SUN means 0, so a range that ends with it wraps around.
     return this == WEEKDAY && !Character.isDigit(text.charAt(0)) ? value % WEEK : value;
   }
 

@@ -12,17 +12,15 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /**
- * The service label that names the hosts of data that were written outside of this swarm: {@code
- * HOST} for all slots, or {@code 1=HOST,2=HOST}. A host is named by its host name or its node's id.
+ * The service label that says which hosts have volume data from before this swarm: {@code HOST} for
+ * all slots, or {@code 1=HOST,2=HOST}. A host is given by its hostname or its node ID.
  */
 public final class DataHosts {
-  /** The label. */
   public static final String LABEL = "io.skep.data.on";
 
-  /** The value for a service whose slots turn out to have no data. */
+  /** The label value for a service whose slots have no existing data. */
   public static final String NONE = "none";
 
-  /** How many slots the label can place. */
   public static final int MOST_SLOTS = 1000;
 
   private static final String HOST = "[^\\s,=\\p{C}]{1,253}";
@@ -31,7 +29,7 @@ public final class DataHosts {
 
   private DataHosts() {}
 
-  /** Returns the host of each slot; none without a valid label. */
+  /** Returns the host of each slot; empty without a valid label. */
   public static SortedMap<Long, String> of(ServiceSpec spec) {
     return spec.label(LABEL)
         .filter(_ -> !spec.isGlobal())
@@ -39,7 +37,7 @@ public final class DataHosts {
         .orElse(Collections.emptySortedMap());
   }
 
-  /** Returns the value of the label for these slots. */
+  /** Returns the label value for these slots and hosts. */
   public static String value(Map<Long, String> hosts) {
     if (hosts.isEmpty()) {
       return NONE;
@@ -50,7 +48,6 @@ public final class DataHosts {
             .collect(Collectors.joining(","));
   }
 
-  /** Returns what is wrong with the label. */
   public static Optional<SpecFault> check(ServiceSpec spec) {
     return spec.label(LABEL)
         .filter(value -> spec.isGlobal() || parse(value, spec).isEmpty())

@@ -10,49 +10,51 @@ import java.util.Optional;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** When a slot may leave the node that has its local volumes, by a label of its service. */
+/**
+ * When a slot (a replica of a service) may be rescheduled away from the node that has its local
+ * volumes, and so start without its data. Set by a service label.
+ */
 public sealed interface DataPolicy {
   /** The label: {@code never}, {@code freely}, or a duration in Go's format. */
   String LABEL = "io.skep.data.move";
 
-  /** The label of a service or container that is meant to share its volumes with any program. */
+  /** The label that lets a service or container share its volumes with any other writer. */
   String SHARE_LABEL = "io.skep.data.share";
 
-  /** The policy without the label, in a swarm that has not set another default. */
+  /** The policy without a label, unless the swarm sets another default. */
   DataPolicy DEFAULT = new After(Duration.ofMinutes(5));
 
-  /** It waits for the node, even if that is drained or removed. */
+  /** The slot waits for its node forever, even if the node is drained or removed. */
   record Never() implements DataPolicy {}
 
-  /** It is placed like a slot without volumes. */
+  /** The slot is scheduled like one without volumes. */
   record Freely() implements DataPolicy {}
 
-  /** It waits so long for a node that may take it later. */
+  /** The slot waits up to the timeout for its node to become able to run it again. */
   record After(Duration patience) implements DataPolicy {}
 
-  /** Returns the policy of a spec in a swarm without a default of its own. */
+  /** Returns the spec's policy, assuming that the swarm sets no default of its own. */
   static DataPolicy of(ServiceSpec spec) {
     return of(spec, DEFAULT);
   }
 
   /**
-   * Returns the policy of a spec. Without the label, a service stays with its data if it names
-   * their hosts, or comes from a Compose file, as a container of Compose never leaves its volume.
+   * Returns the spec's policy. Without the label, that is {@link Never} if the service names its
+   * data's hosts, or comes from a Compose file, because Compose containers stay with their volumes.
    */
   static DataPolicy of(ServiceSpec spec, DataPolicy ofSwarm) {
     return declared(spec).orElse(ComposeService.isOfComposeFile(spec) ? new Never() : ofSwarm);
   }
 
-  /** Returns the policy that the labels of a spec give it; empty if a default applies. */
+  /** Returns the policy that the spec's labels imply; empty if a default applies. */
   static Optional<DataPolicy> declared(ServiceSpec spec) {
     return ofLabel(spec)
         .or(() -> Optional.<DataPolicy>of(new Never()).filter(_ -> !DataHosts.of(spec).isEmpty()));
   }
 
   /**
-   * Whether an operator has chosen {@code never}, for the service or for the swarm. Such a slot
-   * also never has two tasks on its volume; one that waits for another reason, as after a
-   * migration, may.
+   * Whether an operator explicitly chose {@code never}, for the service or the swarm. Only then is
+   * a slot also barred from having two tasks on its volume; an implied {@code never} allows that.
    */
   static boolean isChosenNever(ServiceSpec spec, DataPolicy ofSwarm) {
     return ofLabel(spec).orElse(ofSwarm) instanceof Never;
@@ -65,12 +67,12 @@ public sealed interface DataPolicy {
         .flatMap(label -> parse(label.getValue()));
   }
 
-  /** Whether any program may write to the volumes of a service beside its tasks. */
+  /** Whether other programs may write to the service's volumes while its tasks run. */
   static boolean shares(ServiceSpec spec) {
     return spec.label(SHARE_LABEL).filter("true"::equals).isPresent() || of(spec) instanceof Freely;
   }
 
-  /** Returns the default that the labels of a swarm set. It is never {@link Freely}. */
+  /** Returns the default that the swarm's labels set. It is never {@link Freely}. */
   static DataPolicy ofSwarm(@Nullable Map<String, String> labels) {
     return Optional.ofNullable(labels)
         .map(all -> all.get(LABEL))
@@ -79,7 +81,7 @@ public sealed interface DataPolicy {
         .orElse(DEFAULT);
   }
 
-  /** Returns what is wrong with a value as the default of a swarm. */
+  /** Validates a value as the swarm's default; returns the error, if any. */
   static Optional<String> checkDefault(String value) {
     return parse(value).filter(policy -> !(policy instanceof Freely)).isPresent()
         ? Optional.empty()
@@ -88,7 +90,6 @@ public sealed interface DataPolicy {
                 .formatted(LABEL, SpecFaults.quoted(value)));
   }
 
-  /** Returns the policy as a value of the label. */
   static String text(DataPolicy policy) {
     return switch (policy) {
       case Never _ -> "never";
@@ -98,7 +99,6 @@ public sealed interface DataPolicy {
     };
   }
 
-  /** Returns what is wrong with the label. */
   static Optional<SpecFault> check(ServiceSpec spec) {
     return labels(spec)
         .filter(label -> !label.getKey().equals(LABEL) || parse(label.getValue()).isEmpty())
@@ -116,7 +116,7 @@ public sealed interface DataPolicy {
         .findFirst();
   }
 
-  /** Those of the containers count too, after the service's: a misplaced one must not cost data. */
+  /** Returns the data labels. Container labels count too, so a misplaced one loses no data. */
   private static Stream<Map.Entry<String, String>> labels(ServiceSpec spec) {
     return Stream.concat(
             Stream.ofNullable(spec.labels()),

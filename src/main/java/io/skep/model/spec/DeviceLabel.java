@@ -14,10 +14,10 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The devices of its host that a task gets, from a label of its containers. Only the spec counts,
- * never the labels that a container inherits from its image.
+ * The host devices that a task gets, from a container label. Only a label in the spec counts, never
+ * one that a container inherits from its image.
  *
- * @param cdiNames names of the Container Device Interface, such as {@code nvidia.com/gpu=all}
+ * @param cdiNames Container Device Interface names, such as {@code nvidia.com/gpu=all}
  */
 public record DeviceLabel(List<Mapping> mappings, List<String> cdiNames) {
   public static final String LABEL = "io.skep.devices";
@@ -28,14 +28,9 @@ public record DeviceLabel(List<Mapping> mappings, List<String> cdiNames) {
       Pattern.compile("[A-Za-z][\\w.-]*/[A-Za-z][\\w.-]*=\\w[\\w.:-]*");
   private static final Pattern PATH = Pattern.compile("/+[^/\\p{C}]\\P{C}*");
 
-  /**
-   * A device file, or a directory of them.
-   *
-   * @param permissions some of r (read), w (write) and m (mknod)
-   */
+  /** A device file or directory, with permissions out of r (read), w (write) and m (mknod). */
   public record Mapping(String host, String container, String permissions) {}
 
-  /** Copies the lists. */
   public DeviceLabel {
     mappings = List.copyOf(mappings);
     cdiNames = List.copyOf(cdiNames);
@@ -52,7 +47,6 @@ public record DeviceLabel(List<Mapping> mappings, List<String> cdiNames) {
     return !text(task).isEmpty();
   }
 
-  /** Returns what is wrong with a value of the label. */
   public static Optional<SpecFault> fault(String text) {
     try {
       var _ = parse(text);
@@ -63,9 +57,9 @@ public record DeviceLabel(List<Mapping> mappings, List<String> cdiNames) {
   }
 
   /**
-   * Reads a list with commas, whose entries are written as for {@code docker run --device}.
+   * Parses a comma-separated list of entries in the syntax of {@code docker run --device}.
    *
-   * @throws IllegalArgumentException with the wrong entry and what was expected
+   * @throws IllegalArgumentException with the invalid entry and what was expected
    */
   public static DeviceLabel parse(String text) {
     if (text.isBlank()) {

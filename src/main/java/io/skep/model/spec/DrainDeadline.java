@@ -13,27 +13,26 @@ import java.util.Optional;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** How long a drained node may keep its tasks, by labels of the node. */
+/** The node labels that limit how long a draining node may keep its tasks. */
 public final class DrainDeadline {
   /** The label: a duration in Go's format, {@code 0} or {@code never}. */
   public static final String LABEL = "io.skep.drain.deadline";
 
-  /** The same for the present drain only. It takes precedence, and ends with the drain. */
+  /** Overrides {@link #LABEL} for the current drain only, and is removed when that ends. */
   public static final String ONCE = "io.skep.drain.deadline.once";
 
-  /** The deadline without a label. */
   public static final Duration DEFAULT = Duration.ofMinutes(15);
 
   private DrainDeadline() {}
 
-  /** Returns the deadline that the labels set for a drain; {@link Instant#MAX} for none at all. */
+  /** Returns the deadline that the labels set, if any; {@link Instant#MAX} for "never". */
   public static Optional<Instant> of(NodeSpec spec, Instant begun) {
     return Stream.of(ONCE, LABEL)
         .flatMap(key -> label(spec, key).flatMap(text -> parse(text, begun)).stream())
         .findFirst();
   }
 
-  /** Returns what is wrong with the labels that an update of a node sets or changes. */
+  /** Validates the deadline labels that a node update sets or changes. */
   public static Optional<SpecFault> check(NodeSpec before, NodeSpec spec) {
     return Stream.of(ONCE, LABEL)
         .filter(key -> !label(before, key).equals(label(spec, key)))
@@ -41,7 +40,7 @@ public final class DrainDeadline {
         .findFirst();
   }
 
-  /** Returns what is wrong with a deadline that was given under this name. */
+  /** Validates a deadline; {@code name} identifies the label or option in the error message. */
   public static Optional<SpecFault> check(String name, String text) {
     return parse(text, Instant.EPOCH).isPresent()
         ? Optional.empty()
@@ -51,7 +50,7 @@ public final class DrainDeadline {
                     .formatted(name, SpecFaults.quoted(text))));
   }
 
-  /** Returns the spec that drains the node, with a deadline for this drain unless that is null. */
+  /** Returns the spec that drains the node, with a deadline for this drain unless it is null. */
   public static NodeSpec draining(NodeSpec spec, @Nullable String deadline) {
     Map<String, String> labels = new HashMap<>(Immutable.sortedOrEmpty(spec.labels()));
     if (deadline != null) {
@@ -60,7 +59,7 @@ public final class DrainDeadline {
     return new NodeSpec(spec.name(), labels, spec.role(), Availability.DRAIN.toString());
   }
 
-  /** Returns the spec without {@link #ONCE}, unless it drains the node. */
+  /** Removes the one-time deadline from the spec, unless the node is still being drained. */
   public static NodeSpec withoutSpent(NodeSpec spec) {
     if (Availability.DRAIN.is(spec.availability())) {
       return spec;

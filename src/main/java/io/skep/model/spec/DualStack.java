@@ -4,11 +4,11 @@ import io.skep.model.spec.NetworkSpec.IpamPool;
 import java.util.List;
 import java.util.Objects;
 
-/** In an overlay network, an IPv6 address has the same place in its subnet as the IPv4 address. */
+/** Derives IPv6 addresses in overlay networks: each has the same offset as its IPv4 address. */
 public final class DualStack {
   private DualStack() {}
 
-  /** The IPv6 address that belongs to an IPv4 address; empty if the network has no IPv6. */
+  /** Returns the IPv6 address for an IPv4 address; empty if the network has no IPv6 subnet. */
   public static String ipv6(List<IpamPool> pools, String address) {
     if (pools.stream().noneMatch(pool -> String.valueOf(pool.subnet()).contains(":"))) {
       return "";

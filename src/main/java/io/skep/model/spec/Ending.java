@@ -9,39 +9,36 @@ import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What has ended a container whose program did not end by itself. The exit code does not tell: 137
+ * What terminated a container whose program did not exit on its own. The exit code cannot tell: 137
  * may come from the OOM killer, from {@code docker kill} or from the program.
  *
  * @param signal the number of the signal that was sent through the engine; null if none is known
  * @param memoryLimit the container's limit in bytes if it ran out of memory; null if it had none
- * @param at when the container ended, which may be long before its agent saw it; null if unknown
+ * @param at when the container exited, which may be long before its agent noticed; null if unknown
  */
 @DockerJson
 public record Ending(
     Kind kind, @Nullable Integer signal, @Nullable Long memoryLimit, @Nullable Instant at) {
-  /** An ending without a time. */
   public Ending(Kind kind, @Nullable Integer signal, @Nullable Long memoryLimit) {
     this(kind, signal, memoryLimit, null);
   }
 
-  /** The ways in which a container is ended. */
   public enum Kind {
-    /** The kernel's OOM killer has killed a process of the container. */
+    /** The kernel's OOM killer killed a process of the container. */
     OUT_OF_MEMORY,
-    /** A client of the engine other than the agent has asked it to stop. */
+    /** An engine client other than the agent stopped the container. */
     STOPPED,
-    /** A client of the engine other than the agent has killed it, perhaps to remove it. */
+    /** An engine client other than the agent killed the container, perhaps to remove it. */
     KILLED,
-    /** A client of the engine other than the agent has removed it. */
+    /** An engine client other than the agent removed the container. */
     REMOVED,
-    /** It ended with its engine or its host. */
+    /** The engine or the host shut down. */
     ENGINE_STOPPED,
-    /** The agent has stopped it because its health check failed. */
+    /** The agent stopped the container because its health check failed. */
     UNHEALTHY,
-    /** A way that only a later release knows. */
+    /** A kind that only a newer release knows. */
     UNKNOWN;
 
-    /** Reads the name that {@link #toString} gives. */
     @JsonCreator
     public static Kind parse(String text) {
       return Arrays.stream(values())
@@ -58,17 +55,15 @@ public record Ending(
     }
   }
 
-  /** An ending of which only the kind is known. */
   public static Ending of(Kind kind) {
     return new Ending(kind, null, null);
   }
 
-  /** Returns it with its time. */
   public Ending at(Instant time) {
     return new Ending(kind, signal, memoryLimit, time);
   }
 
-  /** Whether a user, the engine or the host has ended it, so that its program is not at fault. */
+  /** Whether a user, the engine or the host was the cause, so the program is not at fault. */
   public boolean cameFromOutside() {
     return switch (kind) {
       case STOPPED, KILLED, REMOVED, ENGINE_STOPPED -> true;

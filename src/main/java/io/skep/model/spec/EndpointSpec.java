@@ -8,7 +8,6 @@ import org.jspecify.annotations.Nullable;
 /** How clients reach a service: by virtual IP or DNS, and by published ports. */
 @DockerJson
 public record EndpointSpec(@Nullable String mode, @Nullable List<PortConfig> ports) {
-  /** Copies its collections. */
   public EndpointSpec {
     ports = Immutable.list(ports);
   }

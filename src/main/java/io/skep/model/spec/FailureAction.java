@@ -4,11 +4,11 @@ import io.skep.model.json.ApiString;
 
 /** What an update does when too many of its tasks fail. */
 public enum FailureAction implements ApiString {
-  /** It stops where it is. */
+  /** Stop the update where it is. */
   PAUSE("pause"),
-  /** It ignores the failures. */
+  /** Ignore the failures. */
   CONTINUE("continue"),
-  /** It returns to the previous spec. */
+  /** Return to the previous spec. */
   ROLLBACK("rollback");
 
   private final String text;

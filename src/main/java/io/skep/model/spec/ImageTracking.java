@@ -5,24 +5,23 @@ import io.skep.model.spec.fault.SpecFaults;
 import java.time.Duration;
 import java.util.Optional;
 
-/** The label with which a service follows the tag of its image. */
+/** The label that makes a service update itself when its image's tag points to a new image. */
 public final class ImageTracking {
   /** The label; its value is the time between two checks, such as {@code 1h}. */
   public static final String LABEL = "io.skep.image.track";
 
   private ImageTracking() {}
 
-  /** Whether the spec has the label, be it right or wrong. */
+  /** Whether the spec has the label, valid or not. */
   public static boolean isAsked(ServiceSpec spec) {
     return spec.label(LABEL).isPresent();
   }
 
-  /** Returns the time between two checks; empty without the label, or with a {@link #fault}. */
+  /** Returns the time between two checks; empty if the label is missing or invalid. */
   public static Optional<Duration> interval(ServiceSpec spec) {
     return spec.label(LABEL).flatMap(GoDuration::parse);
   }
 
-  /** Returns the fault of the label. */
   public static Optional<SpecFault> fault(ServiceSpec spec) {
     return spec.label(LABEL)
         .filter(text -> GoDuration.parse(text).isEmpty())

@@ -4,15 +4,11 @@ import java.math.BigInteger;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 
-/** Calculates with the addresses of blocks such as {@code fd00::/64}, of both IP versions. */
+/** Address arithmetic for IPv4 and IPv6 CIDR blocks, such as {@code fd00::/64}. */
 public final class IpBlock {
   private IpBlock() {}
 
-  /**
-   * Returns the first address of a block, given as CIDR.
-   *
-   * @throws IllegalArgumentException if the text is not a block
-   */
+  /** Returns a block's first address; throws {@link IllegalArgumentException} if invalid. */
   public static byte[] first(String cidr) {
     int slash = cidr.indexOf('/');
     byte[] address = InetAddress.ofLiteral(cidr.substring(0, slash)).getAddress();
@@ -21,7 +17,7 @@ public final class IpBlock {
         new BigInteger(1, address).shiftRight(hostBits).shiftLeft(hostBits), address.length);
   }
 
-  /** Whether two blocks, given as CIDR, have an address in common; false if one is no block. */
+  /** Whether two CIDR blocks have an address in common; false if either is invalid. */
   public static boolean overlap(String one, String other) {
     if (!one.contains("/") || !other.contains("/")) {
       return false;
@@ -43,7 +39,6 @@ public final class IpBlock {
     return Integer.parseInt(cidr.substring(cidr.indexOf('/') + 1));
   }
 
-  /** Returns the address that many places behind another. */
   public static byte[] plus(byte[] address, long places) {
     return bytes(new BigInteger(1, address).add(BigInteger.valueOf(places)), address.length);
   }
@@ -58,7 +53,7 @@ public final class IpBlock {
     }
   }
 
-  /** Replaces the first group of zeros that is followed by the longest run. */
+  /** Replaces the first longest run of zero groups with {@code ::}. */
   private static String compressed(String full) {
     String text = full;
     for (int zeros = 8; zeros > 1; zeros--) {

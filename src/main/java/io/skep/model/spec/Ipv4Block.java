@@ -29,7 +29,7 @@ public record Ipv4Block(long base, int bits) {
 
   /** Parses {@code a.b.c.d}; empty for anything else. */
   public static Optional<Long> address(@Nullable String text) {
-    // Nodes parse the addresses of all tasks again and again, so this is no regular expression.
+    // Avoids a regular expression, because nodes parse all task addresses over and over.
     String octets = text == null ? "" : text + ".";
     long number = 0;
     int count = 0;
@@ -52,7 +52,6 @@ public record Ipv4Block(long base, int bits) {
     return count == 4 ? Optional.of(number) : Optional.empty();
   }
 
-  /** Formats an address. */
   public static String text(long address) {
     return (address >> 24 & 0xff)
         + "."
@@ -72,17 +71,14 @@ public record Ipv4Block(long base, int bits) {
     return 1L << (WIDTH - bits);
   }
 
-  /** Returns the last address. */
   public long last() {
     return base + size() - 1;
   }
 
-  /** Whether the block contains this address, given as a number. */
   public boolean contains(long address) {
     return address >= base && address <= last();
   }
 
-  /** Whether the two blocks have an address in common. */
   public boolean overlaps(Ipv4Block other) {
     return base <= other.last() && other.base <= last();
   }

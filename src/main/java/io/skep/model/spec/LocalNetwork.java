@@ -4,8 +4,8 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * A network that the engine of a task's node has by itself, such as a bridge that plain containers
- * share. In {@link ContainerOption#LOCAL_NETWORKS} it is written {@code NAME[@ADDRESS] [ALIAS...]}.
+ * An engine-local network of a task's node, such as a bridge shared with standalone containers. In
+ * {@link ContainerOption#LOCAL_NETWORKS} it is written {@code NAME[@ADDRESS] [ALIAS...]}.
  *
  * @param address empty if the engine chooses it
  */
@@ -18,12 +18,11 @@ public record LocalNetwork(String name, String address, List<String> aliases) {
           + ContainerOption.Syntax.NAME
           + ")*+";
 
-  /** Copies the list. */
   public LocalNetwork {
     aliases = List.copyOf(aliases);
   }
 
-  /** Reads a valid value of the option, or an empty one. */
+  /** Parses the option's value, which must be valid or empty. */
   public static List<LocalNetwork> parse(String value) {
     return Stream.of(value.split(",", -1))
         .filter(entry -> !entry.isEmpty())
@@ -37,7 +36,7 @@ public record LocalNetwork(String name, String address, List<String> aliases) {
         .toList();
   }
 
-  /** Returns its entry in the option. */
+  /** Returns this network's entry in the option's value. */
   public String text() {
     return (name + (address.isEmpty() ? "" : "@" + address) + " " + String.join(" ", aliases))
         .strip();

@@ -13,9 +13,9 @@ import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/** Tells which volumes keep a task's data on the disk of its node. */
+/** Determines which of a task's mounts keep data on the disk of its node. */
 public final class LocalVolumes {
-  /** File systems whose data are on other hosts. */
+  /** The types of file systems that store their data on other hosts. */
   private static final Pattern ELSEWHERE =
       Pattern.compile(
           "nfs.*|cifs|smb.*|ceph|glusterfs|lustre|beegfs|gpfs|gfs2|ocfs2|davfs|efs"
@@ -23,10 +23,10 @@ public final class LocalVolumes {
 
   private static final Set<String> IN_MEMORY = Set.of("tmpfs", "ramfs");
 
-  /** A name that differs for each task, so that no other task could use the volume. */
+  /** A name template that differs for each task, so that no other task could use the volume. */
   private static final Pattern OF_ONE_TASK = Pattern.compile("\\{\\{[^}]*\\.Task\\.(ID|Name)\\b");
 
-  /** Paths that each host has, and that hold no data of a service. */
+  /** System paths that every host has, and that hold no service data. */
   private static final Pattern OF_EACH_HOST =
       Pattern.compile(
           "/*|/+(dev|proc|sys|run|var/run|lib/modules|etc/(localtime|timezone|hosts|resolv\\.conf))"
@@ -34,19 +34,17 @@ public final class LocalVolumes {
 
   private static final Pattern NAME = Pattern.compile("[a-zA-Z0-9][\\w.-]*");
 
-  /** The longest name of a directory, which is also that of a volume. */
+  /** The maximum length of a directory name, and therefore of a volume name. */
   public static final int MAX_NAME_LENGTH = 255;
 
   private LocalVolumes() {}
 
-  /**
-   * Returns the names, as written, of the volumes that the task may write to and that seem local.
-   */
+  /** Returns the task's writable volumes that appear to be local, named as in the spec. */
   public static List<String> of(TaskSpec spec) {
     return sources(spec, mount -> !mount.readOnly() && isLocal(mount));
   }
 
-  /** Returns the names of the local volumes that the task only reads, without templates. */
+  /** Returns the local volumes that the task mounts only read-only, except templated names. */
   public static List<String> onlyRead(TaskSpec spec) {
     return sources(spec, LocalVolumes::isLocal).stream()
         .filter(source -> !source.contains("{{") && !of(spec).contains(source))
@@ -54,27 +52,28 @@ public final class LocalVolumes {
   }
 
   /**
-   * Returns all that {@link DataHosts} ties to a host: also the volumes that the task only reads,
-   * and the paths that it may write to. A path alone does not, as it may be on a shared file
-   * system.
+   * Returns the local volumes and writable host paths, which {@link DataHosts} ties to a host.
+   * Without that label, a host path ties a task to no host, because it may be on shared storage.
    */
   public static List<String> andPaths(TaskSpec spec) {
     return sources(spec, mount -> isLocal(mount) || (isOwnPath(mount) && mount.allowsWrites()));
   }
 
-  /** Returns all that can have a home: also the paths that it reads, and its anonymous volumes. */
+  /**
+   * Returns every source whose node can be recorded for the task's slot: local volumes, host paths
+   * (even read-only ones), and the placeholder for anonymous volumes.
+   */
   public static List<String> withHomes(TaskSpec spec) {
     List<String> all = new ArrayList<>(sources(spec, mount -> isLocal(mount) || isOwnPath(mount)));
     all.add(AnonymousVolumes.SOURCE);
     return all;
   }
 
-  /** Whether a text can be the name of a local volume, and so is no path and no template. */
+  /** Whether the text is a valid volume name, and so neither a path nor a template. */
   public static boolean isName(String name) {
     return name.length() <= MAX_NAME_LENGTH && NAME.matcher(name).matches();
   }
 
-  /** Whether each host has this path, and keeps no data of a service there. */
   public static boolean isOfEachHost(String path) {
     return OF_EACH_HOST.matcher(path).matches();
   }
@@ -108,14 +107,13 @@ public final class LocalVolumes {
         && (driver == null || isLocal(driver.name(), driver.options()));
   }
 
-  /** Whether a volume with this driver and these options is on the disk of its node. */
+  /** Whether a volume with this driver and these options is on its node's disk. */
   public static boolean isLocal(@Nullable String driver, @Nullable Map<String, String> options) {
     String type = options == null ? null : options.get("type");
     return (driver == null || driver.isEmpty() || driver.equals("local"))
         && (type == null || !(isShared(type) || IN_MEMORY.contains(type)));
   }
 
-  /** Whether a file system of this type keeps its data on other hosts. */
   public static boolean isShared(String type) {
     return ELSEWHERE.matcher(type).matches();
   }

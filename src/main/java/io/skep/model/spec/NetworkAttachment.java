@@ -12,7 +12,6 @@ public record NetworkAttachment(
     @Nullable String target,
     @Nullable List<String> aliases,
     @Nullable Map<String, String> driverOpts) {
-  /** Copies its collections. */
   public NetworkAttachment {
     aliases = Immutable.list(aliases);
     driverOpts = Immutable.sorted(driverOpts);

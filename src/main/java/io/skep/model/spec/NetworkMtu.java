@@ -3,17 +3,17 @@ package io.skep.model.spec;
 import java.util.Map;
 import java.util.OptionalInt;
 
-/** The option of an overlay network for the MTU between the hosts. */
+/** The driver option that sets the MTU of the links between the hosts of an overlay network. */
 public final class NetworkMtu {
   public static final String OPTION = "com.docker.network.driver.mtu";
 
   /**
-   * That of Ethernet, and the most that a network gets without the option: the jumbo frames of a
-   * host often do not get beyond its own segment.
+   * Ethernet's MTU, and the most that a network gets without the option, because a host's jumbo
+   * frames often do not get beyond its own segment.
    */
   public static final int USUAL = 1500;
 
-  /** What every host of IPv4 must take. */
+  /** The datagram size that every IPv4 host must accept. */
   public static final int LEAST = 576;
 
   public static final int MOST = 65_535;

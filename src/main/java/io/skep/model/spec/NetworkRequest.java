@@ -55,9 +55,7 @@ public record NetworkRequest(
         spec.configFrom() == null ? null : new ConfigFrom(spec.configFrom()));
   }
 
-  /**
-   * Whether the network belongs to the swarm. Configuration-only networks always belong to a node.
-   */
+  /** Whether the network has swarm scope. Configuration-only networks are always node-local. */
   public boolean spans() {
     return !configOnly && ("overlay".equals(driver) || "swarm".equals(scope) || ingress);
   }
@@ -67,7 +65,7 @@ public record NetworkRequest(
     return "overlay".equals(driver) && "local".equals(scope);
   }
 
-  /** The spec that the swarm would store. */
+  /** Returns the spec that the swarm would store. */
   public NetworkSpec spec() {
     String named = driver == null || driver.isEmpty() ? "overlay" : driver;
     String addresses = ipam == null ? null : ipam.driver();

@@ -15,10 +15,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * The spec of a network.
  *
- * @param ipamOptions the IPAM driver and its options
- * @param configFrom the name of a network on each node that holds the node's own settings, such as
- *     its subnet; null for none
- * @param predefined whether it represents a network that each engine has by itself: host or bridge
+ * @param configFrom the name of a config-only network on each node with the node's own settings,
+ *     such as its subnet; null for none
+ * @param predefined whether it represents a built-in network of each engine: host or bridge
  */
 @DockerJson
 public record NetworkSpec(
@@ -35,7 +34,6 @@ public record NetworkSpec(
     @Nullable List<IpamPool> pools,
     @OmitZero boolean predefined,
     @Nullable String configFrom) {
-  /** Copies its collections. */
   public NetworkSpec {
     labels = Immutable.sortedOrEmpty(labels);
     options = Immutable.sorted(options);
@@ -43,17 +41,15 @@ public record NetworkSpec(
     pools = Immutable.list(pools);
   }
 
-  /**
-   * Whether the network spans the swarm. With any other driver, each node has a network of its own.
-   */
+  /** Whether this is an overlay. With any other driver, each node has a separate network. */
   public boolean spans() {
     return "overlay".equals(driver);
   }
 
-  /** The label of a swarm whose new overlay networks are encrypted unless they say otherwise. */
+  /** The swarm label that encrypts new overlay networks unless their options say otherwise. */
   public static final String ENCRYPTED_LABEL = "io.skep.network.encrypted";
 
-  /** The driver option that encrypts a network, with the value that the swarm's label gives it. */
+  /** The driver option that encrypts a network, with the value that the swarm label gives it. */
   public static final Map.Entry<String, String> ENCRYPTED_BY_DEFAULT =
       Map.entry("encrypted", "default");
 
@@ -82,10 +78,7 @@ public record NetworkSpec(
   /** The driver option with the VXLAN network identifiers, separated by commas. */
   public static final String VXLANS = "com.docker.network.driver.overlay.vxlanid_list";
 
-  /**
-   * Returns the VXLAN network identifiers that the options ask for. Zero stands for any, and is
-   * left out, like anything that is no number.
-   */
+  /** Returns the VXLAN IDs in the options, without 0 (which means any) and invalid entries. */
   public List<Long> askedVxlans() {
     String asked = options == null ? "" : options.getOrDefault(VXLANS, "");
     return Stream.of(asked.split(",", -1))
@@ -109,12 +102,11 @@ public record NetworkSpec(
       @JsonProperty("IPRange") @Nullable String range,
       @Nullable String gateway,
       @Nullable Map<String, String> auxiliaryAddresses) {
-    /** Copies the map. */
     public IpamPool {
       auxiliaryAddresses = Immutable.sorted(auxiliaryAddresses);
     }
 
-    /** Returns the pool with {@link StrictAddresses}, as the Docker API shows it. */
+    /** Returns the pool for the API, with its addresses normalized by {@link StrictAddresses}. */
     public IpamPool shown() {
       Map<String, String> others = null;
       if (auxiliaryAddresses != null) {
@@ -128,15 +120,11 @@ public record NetworkSpec(
           others);
     }
 
-    /** Whether the subnet is one of IPv4. */
     public boolean ofIpv4() {
       return Ipv4Block.parse(subnet).isPresent();
     }
 
-    /**
-     * Returns the same pool with a gateway. Unless there is one already, this is the first address
-     * of the range, or of the subnet.
-     */
+    /** Returns the pool with a gateway: by default the first address of its range or subnet. */
     public IpamPool withGateway() {
       String given = gateway;
       if ((given != null && !given.isEmpty()) || subnet == null) {
@@ -155,7 +143,7 @@ public record NetworkSpec(
     return List.of(routingMesh(), predefined("host"), predefined("bridge"));
   }
 
-  /** Returns a network that each engine has by itself, with the same name and driver. */
+  /** Returns a built-in network of each engine, whose name is also its driver. */
   private static NetworkSpec predefined(String name) {
     return new NetworkSpec(
         name,
@@ -173,7 +161,6 @@ public record NetworkSpec(
         null);
   }
 
-  /** Returns the default ingress network. */
   private static NetworkSpec routingMesh() {
     return new NetworkSpec(
         "ingress", Map.of(), "overlay", null, false, false, true, false, "default", null, null,

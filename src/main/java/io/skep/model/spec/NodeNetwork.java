@@ -19,7 +19,6 @@ public record NodeNetwork(
     NetworkSpec spec,
     @Nullable List<String> aliases,
     @Nullable Map<String, String> driverOpts) {
-  /** Copies its collections. */
   public NodeNetwork {
     aliases = Immutable.list(aliases);
     driverOpts = Immutable.sorted(driverOpts);

@@ -20,10 +20,9 @@ public record PayloadSpec(
     @JsonInclude @Nullable Map<String, String> labels,
     @Nullable LogDriver driver,
     @Nullable LogDriver templating) {
-  /** The label of a later version that a deployment has made, with the name of the first. */
+  /** The label on a later version created by a deployment; its value is the original's name. */
   public static final String VERSION_OF = "io.skep.version-of";
 
-  /** Copies its collections. */
   public PayloadSpec {
     labels = Immutable.sortedOrEmpty(labels);
   }
@@ -33,7 +32,6 @@ public record PayloadSpec(
     return driver != null;
   }
 
-  /** Returns the same spec with other labels. */
   public PayloadSpec labelled(@Nullable Map<String, String> others) {
     return new PayloadSpec(name, others, driver, templating);
   }

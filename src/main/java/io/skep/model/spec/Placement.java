@@ -14,7 +14,6 @@ public record Placement(
     @Nullable List<PlacementPreference> preferences,
     @OmitZero long maxReplicas,
     @Nullable List<Platform> platforms) {
-  /** Copies its collections. */
   public Placement {
     constraints = Immutable.list(constraints);
     preferences = Immutable.list(preferences);

@@ -6,13 +6,13 @@ import org.jspecify.annotations.Nullable;
 
 /** When a node pulls the image of a task: the values of {@link ContainerOption#PULL}. */
 public enum PullPolicy {
-  /** For each task, which is also what happens without the option. */
+  /** For each task. This is the default. */
   ALWAYS("always"),
-  /** Only if the node lacks it. The service's next tasks there get the same image. */
+  /** Only if the node does not have the image. The service's later tasks there reuse it. */
   MISSING("missing"),
-  /** Like {@link #MISSING}, and later deployments keep it although no file asks for it. */
+  /** Like {@link #MISSING}; set when Skep replaces Compose's containers, and kept by redeploys. */
   TAKEN_OVER("taken-over"),
-  /** Like {@link #MISSING}, but a task fails if its node lacks the image. */
+  /** Like {@link #MISSING}, but a task fails if its node does not have the image. */
   NEVER("never");
 
   private final String word;
@@ -21,12 +21,11 @@ public enum PullPolicy {
     this.word = word;
   }
 
-  /** Returns the value of the label. */
   public String word() {
     return word;
   }
 
-  /** Returns the one that a task asks for. */
+  /** Returns the policy that a task's label sets, if any. */
   public static Optional<PullPolicy> of(@Nullable TaskSpec task) {
     String asked = ContainerOption.of(task).get(ContainerOption.PULL);
     return Stream.of(values()).filter(each -> each.word.equals(asked)).findFirst();

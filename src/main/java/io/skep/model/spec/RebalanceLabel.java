@@ -5,23 +5,25 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
-/** The label that marks slots to move: a revision and the slots, as {@code 7:,1,4,}. */
+/**
+ * The service label that marks the slots whose tasks a rebalance moves to other nodes. Its value is
+ * a spec revision and the slots, as in {@code 7:,1,4,}.
+ */
 public final class RebalanceLabel {
-  /** The name of the label. */
   public static final String LABEL = "io.skep.rebalance";
 
   private static final Pattern REVISION = Pattern.compile("(\\d{1,18}):");
 
   private RebalanceLabel() {}
 
-  /** Returns the spec with the label: the tasks of these slots from before the revision move. */
+  /** Sets the label, so that these slots' tasks from before the revision are moved. */
   public static ServiceSpec set(ServiceSpec spec, long revision, List<Long> slots) {
     return spec.withLabel(
         LABEL,
         slots.stream().map(String::valueOf).collect(Collectors.joining(",", revision + ":,", ",")));
   }
 
-  /** Returns the revision that moves the slot; 0 if there is none. */
+  /** Returns the revision before which the slot's task must move; 0 if the slot is not marked. */
   public static long revision(ServiceSpec spec, long slot) {
     return spec.label(LABEL)
         .filter(value -> value.contains("," + slot + ","))

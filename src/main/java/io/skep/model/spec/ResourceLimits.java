@@ -4,7 +4,7 @@ import com.fasterxml.jackson.annotation.JsonProperty;
 import io.skep.model.json.DockerJson;
 import io.skep.model.json.OmitZero;
 
-/** Upper bounds: CPUs in 1e-9, memory in bytes, processes. */
+/** A task's resource limits: billionths of a CPU, bytes of memory, and number of processes. */
 @DockerJson
 public record ResourceLimits(
     @JsonProperty("NanoCPUs") @OmitZero long nanoCpus,

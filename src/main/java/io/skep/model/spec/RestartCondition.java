@@ -2,13 +2,13 @@ package io.skep.model.spec;
 
 import io.skep.model.json.ApiString;
 
-/** After which end of a task it is replaced. */
+/** When a task that has exited is replaced. */
 public enum RestartCondition implements ApiString {
-  /** It is never replaced. */
+  /** Never. */
   NONE("none"),
   /** Only after a failure. */
   ON_FAILURE("on-failure"),
-  /** After any end; for a job, only after a failure. */
+  /** After any exit; for a job, only after a failure. */
   ANY("any");
 
   private final String text;

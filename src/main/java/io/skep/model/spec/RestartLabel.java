@@ -5,15 +5,15 @@ import java.util.Map;
 import java.util.Objects;
 
 /**
- * The service label that marks a forced update as a restart. Its value is the {@code ForceUpdate}
- * of that update, so a later {@code docker service update --force} is no restart.
+ * The service label that marks a forced update as a restart. Its value is that update's {@code
+ * ForceUpdate} counter, so a later {@code docker service update --force} does not count as one.
  */
 public final class RestartLabel {
   public static final String LABEL = "io.skep.restarted";
 
   private RestartLabel() {}
 
-  /** Returns the spec with which a service restarts. */
+  /** Returns the spec that restarts the service. */
   public static ServiceSpec restarted(ServiceSpec spec) {
     TaskSpec task = Objects.requireNonNull(spec.taskTemplate());
     long count = task.forceUpdate() + 1;
@@ -21,14 +21,13 @@ public final class RestartLabel {
         .withLabel(LABEL, Long.toString(count));
   }
 
-  /** Whether an update restarts the service, and changes nothing else. */
   public static boolean isOnlyChange(ServiceSpec now, ServiceSpec next) {
     return now.taskTemplate() != null && restarted(now).equals(next);
   }
 
   /**
-   * Returns a spec with the marks of a restart, if that is the last forced update of the present
-   * one. No file knows of a restart, and no undo can take it back.
+   * Copies the label and counter from the current spec if its last forced update was a restart,
+   * because stack files do not record restarts, and an undo cannot revert one.
    */
   public static ServiceSpec keptIn(ServiceSpec spec, ServiceSpec present) {
     TaskSpec task = spec.taskTemplate();
@@ -40,8 +39,9 @@ public final class RestartLabel {
   }
 
   /**
-   * Returns the spec of an update, without the label if it changes more of a task than a restart,
-   * so that its tasks pull again. A service that keeps its image needs the label to find that.
+   * Returns the next spec, without the label if it changes the task template beyond a restart, so
+   * that its tasks pull again. A service that does not always pull keeps the label, which it needs
+   * to find its image.
    */
   public static ServiceSpec inUpdate(ServiceSpec now, ServiceSpec next) {
     TaskSpec was = now.taskTemplate();
@@ -55,7 +55,7 @@ public final class RestartLabel {
         : next.withoutLabel(LABEL);
   }
 
-  /** Whether the last forced update of a service with these labels and this task was a restart. */
+  /** Whether the last forced update of a service with these labels and template was a restart. */
   public static boolean marks(Map<String, String> serviceLabels, TaskSpec task) {
     return Long.toString(task.forceUpdate()).equals(serviceLabels.get(LABEL));
   }

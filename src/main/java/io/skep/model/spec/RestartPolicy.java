@@ -44,7 +44,7 @@ public record RestartPolicy(
     return !neverRestarts() && !RestartCondition.ON_FAILURE.is(condition);
   }
 
-  /** Whether the delay is so long that the program is meant to exit, and to run again later. */
+  /** Whether the delay is so long that the program is evidently meant to run periodically. */
   @JsonIgnore
   public boolean isPeriodic() {
     return alwaysRestarts() && delayOrDefault().compareTo(SHORTEST_PERIOD) >= 0;

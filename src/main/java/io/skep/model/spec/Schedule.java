@@ -16,24 +16,23 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * When a job is due, by its label {@code io.skep.cron}.
+ * When a job is due, from its label {@code io.skep.cron}.
  *
  * <p>Daylight saving is handled as by Debian's cron(8). A fixed time of day that is skipped is due
  * at the change, and one that is repeated is due only the first time. A schedule whose minute or
  * hour begins with {@code *} follows the wall clock.
  */
 public final class Schedule {
-  /** The label with the cron expression. */
   public static final String LABEL = "io.skep.cron";
 
   private static final String ZONE = LABEL + ".timezone";
 
-  /** The longest wait for a date on a given weekday is 40 years, for 29 February. */
+  /** Covers the longest wait for a date on a given weekday: 40 years, for 29 February. */
   private static final Duration HORIZON = Duration.ofDays(41 * 366);
 
   private static final Duration CORRECTION = Duration.ofHours(3);
 
-  /** A schedule that is due at all is so within the horizon of any time, such as this one. */
+  /** An arbitrary time from which to check that a schedule is ever due. */
   private static final Instant ANY_TIME = Instant.parse("2030-01-01T00:00:00Z");
 
   private final String text;
@@ -48,12 +47,12 @@ public final class Schedule {
     this.olderRule = olderRule;
   }
 
-  /** Whether the spec is that of a job with the label, be it right or wrong. */
+  /** Whether the spec is a job with the label, valid or not. */
   public static boolean isAsked(ServiceSpec spec) {
     return spec.runsToCompletion() && spec.label(LABEL).isPresent();
   }
 
-  /** Reads the labels as new ones; empty if there is no schedule, or none that can be read. */
+  /** Parses the labels by the current rules; empty if the schedule is missing or invalid. */
   public static Optional<Schedule> of(ServiceSpec spec) {
     try {
       return isAsked(spec) ? Optional.of(read(spec)) : Optional.empty();
@@ -67,7 +66,7 @@ public final class Schedule {
         spec.label(LABEL).orElseThrow().strip(), ZoneId.of(spec.label(ZONE).orElse("UTC")), false);
   }
 
-  /** Returns the fault of the labels. A schedule that is never due is one. */
+  /** Validates the labels. A schedule that is never due is invalid. */
   public static Optional<SpecFault> fault(ServiceSpec spec) {
     if (!isAsked(spec)) {
       return SpecFaults.unreadableIf(
@@ -91,25 +90,25 @@ public final class Schedule {
             label + ": " + SpecFaults.quoted(spec.label(label).orElse("")) + " " + what));
   }
 
-  /** Whether two specs have the same labels for their schedules. */
+  /** Whether two specs have the same cron and time zone labels. */
   public static boolean isSame(ServiceSpec one, ServiceSpec other) {
     return one.label(LABEL).equals(other.label(LABEL)) && one.label(ZONE).equals(other.label(ZONE));
   }
 
   /**
-   * Returns the schedule as Skep 0.2.0 read it. With six fields, a day must match both the days of
-   * the month and the weekdays, as in Spring. With five, either is enough, also for a step.
+   * Returns the schedule as Skep 0.2.0 interpreted it. With six fields, a day must match both day
+   * fields, as in Spring. With five, either is enough, even if one is a step.
    */
   public Schedule byOlderRule() {
     return new Schedule(text, zone, true);
   }
 
-  /** Whether it is due on other days {@link #byOlderRule} than in cron. */
+  /** Whether cron and Skep 0.2.0 combine the two day fields differently. */
   public boolean isAmbiguous() {
     return expressions.stream().anyMatch(CronExpression::isAmbiguous);
   }
 
-  /** Says how the two fields for days are combined, if its author may expect something else. */
+  /** Explains how the two day fields are combined, if the author may expect something else. */
   public Optional<String> warning() {
     String rule =
         olderRule
@@ -126,10 +125,7 @@ public final class Schedule {
         .map(days -> "schedule '%s' is due %s, %s".formatted(text(), days, rule));
   }
 
-  /**
-   * Whether the clock is so far behind a time that it has shown before that this time must have
-   * been wrong. The limit is that of cron(8).
-   */
+  /** Whether the clock went back so far (3 hours, as in cron) that its earlier time was wrong. */
   public static boolean isCorrection(Instant shown, Instant now) {
     return Duration.between(now, shown).compareTo(CORRECTION) > 0;
   }
@@ -139,12 +135,10 @@ public final class Schedule {
     return text.replaceAll("\\s+", " ");
   }
 
-  /** Returns the time zone. */
   public ZoneId zone() {
     return zone;
   }
 
-  /** Returns the first due time after this time; empty if there is none. */
   public Optional<Instant> after(Instant time) {
     return expressions.stream()
         .flatMap(times -> after(times, time).stream())
@@ -167,7 +161,7 @@ public final class Schedule {
     return Optional.empty();
   }
 
-  /** Returns the first due time in a period in which the zone has one offset. */
+  /** Returns the first due time in a period in which the zone's UTC offset is constant. */
   private static Optional<Instant> between(
       CronExpression times, ZoneRules rules, Instant from, Instant end) {
     ZoneOffset offset = rules.getOffset(from);

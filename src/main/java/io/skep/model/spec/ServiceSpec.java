@@ -29,31 +29,27 @@ public record ServiceSpec(
   /** The label that names the stack of a service, or of any other object. */
   public static final String STACK_LABEL = "com.docker.stack.namespace";
 
-  /** Copies its collections. */
   public ServiceSpec {
     labels = Immutable.sortedOrEmpty(labels);
     networks = Immutable.list(networks);
   }
 
-  /** Returns this spec with another task template. */
   public ServiceSpec withTaskTemplate(@Nullable TaskSpec next) {
     return new ServiceSpec(
         name, labels, next, mode, updateConfig, rollbackConfig, networks, endpointSpec);
   }
 
-  /** Returns this spec with other networks, as set before API 1.25. */
+  /** Sets the service-level networks, which clients before API 1.25 use. */
   public ServiceSpec withNetworks(@Nullable List<NetworkAttachment> next) {
     return new ServiceSpec(
         name, labels, taskTemplate, mode, updateConfig, rollbackConfig, next, endpointSpec);
   }
 
-  /** Returns this spec with another mode, as for scaling. */
   public ServiceSpec withMode(@Nullable ServiceMode next) {
     return new ServiceSpec(
         name, labels, taskTemplate, next, updateConfig, rollbackConfig, networks, endpointSpec);
   }
 
-  /** Returns this spec with one more label, or another value for it. */
   public ServiceSpec withLabel(String key, String value) {
     Map<String, String> next = new TreeMap<>(Immutable.sortedOrEmpty(labels));
     next.put(key, value);
@@ -61,7 +57,6 @@ public record ServiceSpec(
         name, next, taskTemplate, mode, updateConfig, rollbackConfig, networks, endpointSpec);
   }
 
-  /** Returns this spec without a label. */
   public ServiceSpec withoutLabel(String key) {
     Map<String, String> next = new TreeMap<>(Immutable.sortedOrEmpty(labels));
     next.remove(key);
@@ -69,7 +64,6 @@ public record ServiceSpec(
         name, next, taskTemplate, mode, updateConfig, rollbackConfig, networks, endpointSpec);
   }
 
-  /** Returns the value of a label. */
   public Optional<String> label(String key) {
     return Optional.ofNullable(labels == null ? null : labels.get(key));
   }
@@ -84,7 +78,7 @@ public record ServiceSpec(
     return mode != null && (mode.replicatedJob() != null || mode.globalJob() != null);
   }
 
-  /** Whether it has one slot on each node, as a service or as a job. */
+  /** Whether the service or job has one slot on each node. */
   @JsonIgnore
   public boolean isGlobal() {
     return mode != null && (mode.global() != null || mode.globalJob() != null);
@@ -106,19 +100,19 @@ public record ServiceSpec(
     return withContainer(container -> container.withImage(next));
   }
 
-  /** See {@link ContainerSpec#withPayloadIds}. */
+  /** Replaces the IDs of secrets and configs; see {@link ContainerSpec#withPayloadIds}. */
   public ServiceSpec withPayloadIds(
       BinaryOperator<String> ofSecret, BinaryOperator<String> ofConfig) {
     return withContainer(container -> container.withPayloadIds(ofSecret, ofConfig));
   }
 
-  /** See {@link ContainerSpec#withPayloads}. */
+  /** Replaces the references to secrets and configs; see {@link ContainerSpec#withPayloads}. */
   public ServiceSpec withPayloads(
       UnaryOperator<SecretReference> ofSecret, UnaryOperator<ConfigReference> ofConfig) {
     return withContainer(container -> container.withPayloads(ofSecret, ofConfig));
   }
 
-  /** See {@link TaskSpec#withContainer}. */
+  /** Changes the container spec, if there is one. */
   public ServiceSpec withContainer(UnaryOperator<ContainerSpec> change) {
     return taskTemplate == null ? this : withTaskTemplate(taskTemplate.withContainer(change));
   }

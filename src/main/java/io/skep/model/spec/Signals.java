@@ -3,7 +3,7 @@ package io.skep.model.spec;
 import java.util.Locale;
 import java.util.Map;
 
-/** The signals that end containers, or that images name as their stop signal, as on Linux. */
+/** The Linux numbers of the signals that stop containers, or that images use as stop signal. */
 public final class Signals {
   public static final int KILL = 9;
 
@@ -14,7 +14,7 @@ public final class Signals {
 
   private Signals() {}
 
-  /** Reads a name or a number; 0 if it is unknown. */
+  /** Parses a signal's name or number; 0 if it is unknown. */
   public static int number(String signal) {
     return signal.matches("\\d{1,2}")
         ? Integer.parseInt(signal)

@@ -12,35 +12,34 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a task gets for a mount of Docker's socket. The labels count on the service and on its
- * containers alike, so that a limit is never ignored for being in the wrong place.
+ * The labels that decide which API a task reaches when it mounts Docker's socket. They count on the
+ * service and on its containers alike, so that a misplaced restriction is never ignored.
  *
- * @param engine whether it gets the plain engine instead of the swarm's API
- * @param role the role that it has at the API; null for all rights
+ * @param engine whether the task reaches the plain engine instead of the swarm's API
+ * @param role the task's access role at the API; null for all rights
  */
 public record SocketLabels(boolean engine, @Nullable String role) {
   /** The label that chooses between {@code swarm} and {@code engine}. */
   public static final String SOCKET = "io.skep.socket";
 
-  /** The label with the name of a role. */
+  /** The label with the name of an access role. */
   public static final String ROLE = SOCKET + ".role";
 
   /** The directories that usually contain the engine's socket or Skep's. */
   private static final Pattern WITH_SOCKETS = Pattern.compile("/|(/var)?/run(/skep)?/?");
 
-  /** Returns what the tasks of this spec get. */
   public static SocketLabels of(ServiceSpec spec) {
     return of(spec.labels(), spec.taskTemplate());
   }
 
-  /** Returns what a task gets, by the labels that its service had when it was created. */
+  /** Reads a task's labels, together with those that its service had when it was created. */
   public static SocketLabels of(@Nullable Map<String, String> service, @Nullable TaskSpec task) {
     Map<String, String> labels = merged(service, task);
     String role = labels.get(ROLE);
     return new SocketLabels(role == null && "engine".equals(labels.get(SOCKET)), role);
   }
 
-  /** Returns the first fault of the labels, except that of an unknown role. */
+  /** Validates the labels. Whether the role exists is left to {@link #checkRole}. */
   public static Optional<SpecFault> check(ServiceSpec spec) {
     Map<String, String> labels = merged(spec.labels(), spec.taskTemplate());
     for (Map.Entry<String, String> label : labels.entrySet()) {
@@ -63,7 +62,7 @@ public record SocketLabels(boolean engine, @Nullable String role) {
         : Optional.empty();
   }
 
-  /** Returns a warning for each mount through which a task with a role reaches another socket. */
+  /** Warns of each mount that lets a task bypass its role through the host's own sockets. */
   public static List<String> warnings(ServiceSpec spec) {
     String role = of(spec).role();
     return Optional.ofNullable(spec.taskTemplate())
@@ -81,7 +80,7 @@ public record SocketLabels(boolean engine, @Nullable String role) {
         .toList();
   }
 
-  /** Returns a fault if the role is not one of these. */
+  /** Returns an error if the role is not one of the known roles. */
   public Optional<SpecFault> checkRole(Set<String> known) {
     return role == null || known.contains(role)
         ? Optional.empty()

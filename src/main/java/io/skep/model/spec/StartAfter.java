@@ -6,12 +6,11 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** The service label that holds the first tasks of a service until other services run. */
+/** The service label that delays a service's first tasks until other services are running. */
 public final class StartAfter {
-  /** The label: names of services, with commas. */
+  /** Its value is a comma-separated list of service names. */
   public static final String LABEL = "io.skep.start-after";
 
-  /** How many services the label can name. */
   public static final int MOST_SERVICES = 100;
 
   private StartAfter() {}
@@ -24,7 +23,6 @@ public final class StartAfter {
         .toList();
   }
 
-  /** Returns what is wrong with the label. */
   public static Optional<SpecFault> check(ServiceSpec spec) {
     return of(spec).stream()
         .filter(name -> !name.matches("[\\w-]{1,63}") || name.equals(spec.name()))

@@ -11,17 +11,14 @@ public final class StoppedLabel {
 
   private StoppedLabel() {}
 
-  /** Whether a service with this spec is stopped. */
   public static boolean isOn(ServiceSpec spec) {
     return spec.label(LABEL).filter(VALUE::equals).isPresent();
   }
 
-  /** Returns the spec of the stopped service. */
   public static ServiceSpec stopped(ServiceSpec spec) {
     return spec.withLabel(LABEL, VALUE);
   }
 
-  /** Returns the spec of the service when it is not stopped. */
   public static ServiceSpec started(ServiceSpec spec) {
     return isOn(spec) ? spec.withoutLabel(LABEL) : spec;
   }

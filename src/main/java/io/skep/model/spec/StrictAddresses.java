@@ -7,9 +7,9 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * The notation of addresses that Go's {@code netip} reads. Docker's clients since version 29 fail
- * on a whole list if one address in it has another. Java reads more, such as {@code 10.1}, {@code
- * 010.0.0.1} and {@code [fd00::1]}, and earlier releases have stored such texts.
+ * Validates and normalizes addresses to the strict notation of Go's {@code netip}. Docker clients
+ * since version 29 fail on a whole list if one address differs. Java also accepts {@code 10.1},
+ * {@code 010.0.0.1} and {@code [fd00::1]}, and older releases have stored such addresses.
  */
 public final class StrictAddresses {
   private static final String OCTET = "(?:25[0-5]|2[0-4][0-9]|1[0-9]{2}|[1-9]?[0-9])";
@@ -28,7 +28,7 @@ public final class StrictAddresses {
     return WHOLE_IPV4.matcher(text).matches() || isIpv6(text);
   }
 
-  /** The same, but an IPv6 address may have a zone, as in {@code fe80::1%eth0}. */
+  /** Like {@link #isAddress}, but allows an IPv6 zone, as in {@code fe80::1%eth0}. */
   public static boolean isScopedAddress(String text) {
     int zone = text.indexOf('%');
     return zone < 0 ? isAddress(text) : zone < text.length() - 1 && isIpv6(text.substring(0, zone));
@@ -47,7 +47,7 @@ public final class StrictAddresses {
             : halves.length == 2 && groups.size() < GROUPS);
   }
 
-  /** Whether the text is an address with the length of a prefix, as in {@code 10.1.0.0/24}. */
+  /** Whether the text is a CIDR block, such as {@code 10.1.0.0/24}. */
   public static boolean isBlock(String text) {
     Matcher parts = BLOCK.matcher(text);
     return parts.matches()
@@ -55,14 +55,14 @@ public final class StrictAddresses {
         && Integer.parseInt(parts.group(2)) <= (text.contains(":") ? 128 : 32);
   }
 
-  /** Returns a stored address in this notation; an empty text if it is no address at all. */
+  /** Returns a stored address in strict notation; an empty string if it is not an address. */
   public static String shownAddress(String text) {
     return isAddress(text)
         ? text
         : AddressText.parse(text).map(address -> IpBlock.text(address.getAddress())).orElse("");
   }
 
-  /** The same for a block. */
+  /** Returns a stored CIDR block in strict notation; an empty string if it is not one. */
   public static String shownBlock(String text) {
     Matcher parts = LAX_BLOCK.matcher(text);
     String block = parts.matches() ? shownAddress(parts.group(1)) + "/" + parts.group(2) : "";

@@ -22,12 +22,10 @@ public record TaskSpec(
     @Nullable LogDriver logDriver,
     long forceUpdate,
     @Nullable String runtime) {
-  /** Copies its collections. */
   public TaskSpec {
     networks = Immutable.list(networks);
   }
 
-  /** Returns this spec with another placement. */
   public TaskSpec withPlacement(@Nullable Placement next) {
     return new TaskSpec(
         containerSpec,
@@ -42,7 +40,6 @@ public record TaskSpec(
         runtime);
   }
 
-  /** Returns this spec with other networks. */
   public TaskSpec withNetworks(@Nullable List<NetworkAttachment> next) {
     return new TaskSpec(
         containerSpec,
@@ -57,7 +54,6 @@ public record TaskSpec(
         runtime);
   }
 
-  /** Returns this spec with another log driver. */
   public TaskSpec withLogDriver(@Nullable LogDriver next) {
     return new TaskSpec(
         containerSpec,
@@ -72,7 +68,6 @@ public record TaskSpec(
         runtime);
   }
 
-  /** Returns this spec with another runtime. */
   public TaskSpec withRuntime(@Nullable String next) {
     return new TaskSpec(
         containerSpec,
@@ -107,7 +102,6 @@ public record TaskSpec(
         runtime);
   }
 
-  /** Returns this spec with another count of forced updates. */
   public TaskSpec withForceUpdate(long next) {
     return new TaskSpec(
         containerSpec,

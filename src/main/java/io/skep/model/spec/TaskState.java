@@ -27,7 +27,6 @@ public enum TaskState {
 
   private final String words = name().toLowerCase(Locale.ROOT);
 
-  /** Whether this state comes after the other. */
   public boolean isAfter(TaskState other) {
     return compareTo(other) > 0;
   }
@@ -42,10 +41,7 @@ public enum TaskState {
     return isAfter(RUNNING);
   }
 
-  /**
-   * Parses the lower-case name that the API uses; throws {@link IllegalArgumentException} for
-   * others.
-   */
+  /** Parses the API's name; throws {@link IllegalArgumentException} for an unknown one. */
   @JsonCreator
   public static TaskState parse(String text) {
     return valueOf(text.toUpperCase(Locale.ROOT));

@@ -7,10 +7,10 @@ import java.time.Instant;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The last observed status of a task.
+ * The last observed status of a task. The constants are values of its message or error.
  *
- * @param ending what has ended the container of a failed task; null if its program ended by itself,
- *     or if the agent is of a release that does not tell. Docker's API does not show it.
+ * @param ending what terminated a failed task's container; null if its program exited on its own,
+ *     or if the agent's release does not report it. Docker's API does not show it.
  */
 @DockerJson
 public record TaskStatus(
@@ -21,41 +21,36 @@ public record TaskStatus(
     @Nullable ContainerStatus containerStatus,
     @JsonInclude @Nullable PortStatus portStatus,
     @Nullable Ending ending) {
-  /**
-   * The message of a task that was cut short, and has neither completed nor failed by itself. Its
-   * state tells what happened.
-   */
+  /** The message of a task that was cut short from outside. Its state says what happened. */
   public static final String INTERRUPTED = "interrupted";
 
-  /** How the error of a task begins while its node cannot connect it to its networks. */
+  /** The error prefix while the node cannot connect the task to its networks. */
   public static final String AWAITS_NETWORKS = "the container's networks are not ready: ";
 
-  /**
-   * How the error begins while a task's container is not started, as its state cannot be stored.
-   */
+  /** The error prefix while the node cannot store the task's state, and so does not start it. */
   public static final String AWAITS_DISK = "waiting for the node's disk: ";
 
-  /** How it begins on a node that does not find the files of one of the task's volumes. */
+  /** The error prefix while the node cannot find the files of one of the task's volumes. */
   public static final String AWAITS_DATA = "waiting for its data: ";
 
-  /** How it begins while another container runs the same program on one of its volumes. */
+  /** The error prefix while another container runs the same program on one of its volumes. */
   public static final String AWAITS_WRITER = "waiting for the other writer ";
 
-  /** A part of the error by which nodes of 0.4.0 say that a move has taken a volume away. */
+  /** Part of the error by which nodes of 0.4.0 report that a volume was moved to another host. */
   private static final String DATA_MOVED = ", which has moved from this host to ";
 
-  /** The message of a task that was rejected because its node no longer meets its constraints. */
+  /** The message of a task rejected because its node no longer meets its constraints. */
   public static final String EVICTED = "task rejected by constraint enforcer";
 
-  /** The message of a task that was rejected because its cluster volume is being drained. */
+  /** The message of a task rejected because its cluster volume is being drained. */
   public static final String VOLUME_DRAINED = "task rejected by volume enforcer";
 
-  /** The message of a task that was rejected because its node could not get a cluster volume. */
+  /** The message of a task rejected because its node could not get a cluster volume. */
   public static final String NO_VOLUME = "cluster volume not available on the node";
 
   /**
-   * The error of a pending task that fits on the node with its data only without the running task
-   * of its slot. That one then stops first, whatever the order of the update.
+   * The error of a pending task that fits on the node with its data only if its slot's running task
+   * stops. The running task then stops first, whatever the update order.
    */
   public static final String NEEDS_ROOM =
       "waiting for the previous task to make room beside its data";
@@ -67,25 +62,24 @@ public record TaskStatus(
   public static final String UNHEALTHY = "dockerexec: unhealthy container";
 
   /**
-   * The error of a task in state running whose container has no process any more, while no engine
-   * or daemon can say how it ended. It gets no connections, and does not count as running.
+   * The error of a task in state running whose container's process is gone, while no engine or
+   * daemon can report how it exited. It gets no connections, and does not count as running.
    */
   public static final String CONTAINER_ENDED =
       "its container has ended; waiting for the node's engine and daemon to report how";
 
-  /** The error of a {@link ComposeService} whose health check fails, which does not stop it. */
+  /** The error of a {@link ComposeService} task that is unhealthy, but keeps running. */
   public static final String CHECK_FAILS = "its health check fails";
 
-  /** The error of a {@link ComposeService} whose container stays stopped, as under Compose. */
+  /** The error of a {@link ComposeService} task that a user stopped, and that stays stopped. */
   public static final String STOPPED_BY_USER = "its container was stopped; docker start resumes it";
 
   /**
-   * How the last remark in the message begins, in parentheses, if a {@link ComposeService} could
-   * not be restarted in its container.
+   * Starts the message's final remark, in parentheses, if a {@link ComposeService} task could not
+   * be restarted in its previous container.
    */
   public static final String NEW_CONTAINER = "in a new container, as ";
 
-  /** A status without an ending. */
   public TaskStatus(
       @Nullable Instant timestamp,
       @Nullable TaskState state,
@@ -96,7 +90,7 @@ public record TaskStatus(
     this(timestamp, state, message, err, containerStatus, portStatus, null);
   }
 
-  /** Whether the task runs, and its health check has not failed since. */
+  /** Whether the task is running and healthy, and its container is still up. */
   public boolean runsWell() {
     return state == TaskState.RUNNING
         && !isUnhealthy()
@@ -105,17 +99,14 @@ public record TaskStatus(
         && !wasStoppedByUser();
   }
 
-  /** Whether its error is {@link #CHECK_FAILS}. */
   public boolean failsCheck() {
     return CHECK_FAILS.equals(err);
   }
 
-  /** Whether the task is in state running with the error {@link #CONTAINER_ENDED}. */
   public boolean hasLostContainer() {
     return state == TaskState.RUNNING && CONTAINER_ENDED.equals(err);
   }
 
-  /** Whether the task has not ended, and has the error {@link #STOPPED_BY_USER}. */
   public boolean wasStoppedByUser() {
     return state != null && !state.isTerminal() && STOPPED_BY_USER.equals(err);
   }
@@ -132,24 +123,23 @@ public record TaskStatus(
     return new TaskStatus(time, state, message, error, containerStatus, portStatus, ending);
   }
 
-  /** Whether its error is {@link #UNHEALTHY}, perhaps followed by why the stop takes long. */
+  /** Whether the error is {@link #UNHEALTHY}, perhaps followed by why stopping is slow. */
   @JsonIgnore
   public boolean isUnhealthy() {
     return err != null && err.startsWith(UNHEALTHY);
   }
 
-  /** Whether its error only says what the task waits for, which is no failure. */
+  /** Whether the error only says what the task is waiting for, which is not a failure. */
   @JsonIgnore
   public boolean isWaiting() {
     return err != null && err.startsWith("waiting for ");
   }
 
-  /** Whether its error begins with {@link #AWAITS_DISK}. */
   public boolean awaitsDisk() {
     return err != null && err.startsWith(AWAITS_DISK);
   }
 
-  /** Returns its error, with the cause where Docker's text has only an exit code; null if none. */
+  /** Returns the error, with the cause where Docker's text has only an exit code; null if none. */
   public @Nullable String explainedError() {
     if (err == null) {
       return null;
@@ -170,12 +160,11 @@ public record TaskStatus(
     };
   }
 
-  /** Whether the task's host lacks its data, so that it waits until somebody acts. */
+  /** Whether the task's data is missing from its host, so that it waits for an operator. */
   public boolean lacksData() {
     return err != null && (err.startsWith(AWAITS_DATA) || err.contains(DATA_MOVED));
   }
 
-  /** Whether it names a container. */
   public boolean namesContainer() {
     return !containerId().isEmpty();
   }
@@ -191,12 +180,11 @@ public record TaskStatus(
     return pid() != 0 || wasStoppedByUser();
   }
 
-  /** Returns the first process of the task's container; 0 if it does not run. */
+  /** Returns the PID of the container's main process; 0 if it is not running. */
   public long pid() {
     return containerStatus == null ? 0 : containerStatus.pid();
   }
 
-  /** Returns this status with what has ended the container. */
   public TaskStatus endedBy(@Nullable Ending what) {
     return new TaskStatus(timestamp, state, message, err, containerStatus, portStatus, what);
   }

@@ -8,9 +8,9 @@ import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** Reads and writes the labels by which Traefik sends the requests for a domain to a service. */
+/** Reads and writes the labels by which the Traefik proxy routes a domain to a service. */
 public final class TraefikRouters {
-  /** The key of a service in a Compose file that names its domains and ports. */
+  /** The Compose file key under which a service lists its domains and ports. */
   public static final String KEY = "x-skep-https";
 
   /** The overlay network in which the proxy reaches services. */
@@ -23,15 +23,15 @@ public final class TraefikRouters {
       Pattern.compile("(?<![!\\w])Host\\(\\s*[`\"]([A-Za-z0-9.-]{1,253})[`\"]\\s*\\)");
 
   /**
-   * A domain that a rule of a service names.
+   * A domain in one of a service's router rules.
    *
-   * @param isWhole whether the rule takes all requests for the domain, and not only some paths
-   * @param isFromKey whether the rule comes from {@link #KEY}
+   * @param isWhole whether the rule matches all requests for the domain, not only some paths
+   * @param isFromKey whether Skep generated the rule from {@link #KEY}
    */
   public record Domain(String name, boolean isWhole, boolean isFromKey) {
     /**
-     * Whether two services would compete for the domain. Two rules that were written by hand never
-     * do, as their authors may have set priorities or entry points.
+     * Whether two services would compete for the domain. Two hand-written rules never do, because
+     * their authors may have set priorities or entry points.
      */
     public boolean conflictsWith(Domain other) {
       return name.equals(other.name) && isWhole && other.isWhole && (isFromKey || other.isFromKey);
@@ -63,10 +63,10 @@ public final class TraefikRouters {
   }
 
   /**
-   * Returns the labels that send a domain to a port. Each domain has its own router, and so its own
-   * certificate: a domain that leads elsewhere does not keep the others from getting theirs.
+   * Returns the labels that route a domain to a port. Each domain gets its own router and
+   * certificate, so that one with wrong DNS does not block the certificates of the others.
    *
-   * @param hasVirtualIp whether the proxy can leave the choice of a task to the swarm
+   * @param hasVirtualIp whether the proxy can leave load balancing to the swarm
    */
   public static Map<String, String> labels(String domain, int port, boolean hasVirtualIp) {
     String name = OWN_PREFIX + domain.replace('.', '_');

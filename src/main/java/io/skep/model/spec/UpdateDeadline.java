@@ -20,7 +20,6 @@ public final class UpdateDeadline {
     return text(spec).flatMap(GoDuration::parse).filter(Duration::isPositive);
   }
 
-  /** Returns the value of the label. */
   public static Optional<String> text(ServiceSpec spec) {
     Map<String, String> labels = spec.labels();
     return labels == null ? Optional.empty() : Optional.ofNullable(labels.get(LABEL));

@@ -15,19 +15,19 @@ public record UpdateStatus(
     @Nullable Instant startedAt,
     @Nullable Instant completedAt,
     @Nullable String message) {
-  /** The message of a rollback by which a deployment is taken back. */
+  /** The stored message when a deployment is rolled back. */
   public static final String TAKEN_BACK = "deployment taken back";
 
-  /** The same for a service of Compose that had completed, and so does not run again. */
+  /** The rollback message of a Compose service that had completed, and so is not run again. */
   public static final String HAD_COMPLETED = "deployment taken back; it had completed before";
 
-  /** The same for one that had failed, which only the next deployment starts. */
+  /** The rollback message of a Compose service that had failed; the next deployment starts it. */
   public static final String HAD_FAILED = "deployment taken back; it had failed before";
 
-  /** Begins the message of a rollback after canaries have failed. */
+  /** The message prefix of a rollback after canaries have failed. */
   public static final String CANARIES_TAKEN_BACK = "canaries taken back: ";
 
-  /** Begins the reason of an update that has failed before it replaced any task. */
+  /** The prefix of the reason if an update failed for its image before it replaced any task. */
   public static final String MISSING_IMAGE = "a missing image: ";
 
   /** The message of an update that has begun, as in Docker Swarm. */
@@ -35,7 +35,6 @@ public record UpdateStatus(
 
   private static final String HAS_IMAGE = "; the nodes have its image";
 
-  /** Creates a status. */
   public UpdateStatus(
       UpdateState state,
       @Nullable Instant startedAt,
@@ -44,19 +43,19 @@ public record UpdateStatus(
     this(state.toString(), startedAt, completedAt, message);
   }
 
-  /** Returns it with the note that its nodes have an image that is pinned by its ID. */
+  /** Appends the marker that the nodes have received the update's image (one pinned by ID). */
   public UpdateStatus withImage() {
     return new UpdateStatus(state, startedAt, completedAt, message + HAS_IMAGE);
   }
 
-  /** Returns the message for people; empty if there is none. */
+  /** Returns the message for display; empty if there is none. */
   public String words() {
     return message == null ? "" : words(message);
   }
 
   /**
-   * Returns a stored message for people. The marks in it, which planners read and which therefore
-   * cannot change, are left out or put in the usual terms.
+   * Rewrites a stored message for display. Its markers are removed or reworded here, because the
+   * orchestrator parses the stored form, which therefore cannot change.
    */
   public static String words(String message) {
     return message
@@ -70,7 +69,7 @@ public record UpdateStatus(
     return message != null && message.contains(" due to " + MISSING_IMAGE);
   }
 
-  /** Whether it has that note. */
+  /** Whether the message has the marker from {@link #withImage}. */
   public boolean hasImage() {
     return message != null && message.endsWith(HAS_IMAGE);
   }

@@ -1,7 +1,4 @@
-/**
- * The specs that users write, in the format of the Docker Engine API: services, tasks, networks,
- * secrets.
- */
+/** The specs of services, tasks, networks and secrets, in the format of the Docker Engine API. */
 @NullMarked
 package io.skep.model.spec;
 
