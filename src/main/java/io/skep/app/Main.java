@@ -2,11 +2,10 @@ package io.skep.app;
 
 import io.skep.daemon.DaemonMain;
 
-/** The main class that {@code skep command-line} of 0.1.0 printed for service files. */
+/** Starts the daemon under the main class name that service files for Skep 0.1.0 still use. */
 public final class Main {
   private Main() {}
 
-  /** Does the same as {@link DaemonMain#main}. */
   public static void main(String[] arguments) {
     DaemonMain.main(arguments);
   }

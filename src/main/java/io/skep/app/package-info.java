@@ -1,4 +1,4 @@
-/** The name under which service files for Skep 0.1.0 start the daemon. */
+/** The legacy entry point, which service files written for Skep 0.1.0 still name. */
 @NullMarked
 package io.skep.app;
 

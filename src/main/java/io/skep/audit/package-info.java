@@ -1,4 +1,4 @@
-/** What serves the audit trail: the history of events, its proof, its copies, and its retention. */
+/** The audit trail: event history, tamper proofs, external copies of the log, and retention. */
 @NullMarked
 package io.skep.audit;
 

@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.regex.Pattern;
 
-/** Reads files with the keys of backups. No message contains a key. */
+/** Reads the age keys that encrypt backups and archives. Errors never quote a key. */
 public final class AgeKeys {
   private static final Pattern SECRET =
       Pattern.compile("AGE-SECRET-KEY-1[0-9A-Z]+", Pattern.CASE_INSENSITIVE);
@@ -16,10 +16,10 @@ public final class AgeKeys {
   private AgeKeys() {}
 
   /**
-   * Returns the secret keys in a file, whatever stands around them: it may be the output of {@code
-   * skep backup} with or without {@code --json}, that of {@code age-keygen}, or somebody's notes.
+   * Returns the secret keys in a file and ignores the text around them, so that the file may be the
+   * output of {@code skep backup} (also with {@code --json}) or {@code age-keygen}, or free text.
    *
-   * @throws IOException if there is none
+   * @throws IOException if the file has no secret key
    */
   public static List<String> secret(Path file) throws IOException {
     List<String> keys =
@@ -35,10 +35,10 @@ public final class AgeKeys {
   }
 
   /**
-   * Returns the public keys in a file that has one on each line; comments begin with {@code #}.
+   * Returns the public keys in a file with one key per line; comments begin with {@code #}.
    *
-   * @throws IOException if there is none, or a line has anything else: whoever it was meant for
-   *     could not open the backup
+   * @throws IOException if there is no key or a line is invalid. Skipping the line would leave its
+   *     recipient unable to decrypt the backup
    */
   public static List<String> recipients(Path file) throws IOException {
     List<String> lines = TextFile.readAscii(file).lines().toList();

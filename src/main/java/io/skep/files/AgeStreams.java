@@ -50,9 +50,9 @@ public final class AgeStreams {
   }
 
   /**
-   * Returns the content of a file. Reading throws {@link PayloadException} where it was changed.
+   * Returns a stream that decrypts a file, and throws {@link PayloadException} at altered data.
    *
-   * @param keys secret keys, of which one must be that of a recipient
+   * @param keys secret keys, of which one must belong to a recipient
    */
   public static InputStream decrypting(ReadableByteChannel file, List<String> keys)
       throws IOException {

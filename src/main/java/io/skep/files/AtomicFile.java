@@ -23,16 +23,16 @@ import java.util.zip.CRC32C;
 import java.util.zip.CheckedInputStream;
 
 /**
- * Replaces a file through a temporary one, so that readers see the old content or the new, never a
- * mix. For content that is no array, {@link #open} one, write to {@link #out}, and {@link #commit};
- * closing it before that keeps the old content.
+ * Replaces a file by renaming a temporary file, so that readers see the old content or the new,
+ * never a mix. To stream content, call {@link #open}, write to {@link #out}, and {@link #commit};
+ * closing without a commit keeps the old content.
  *
- * <p>The content goes through one descriptor, which is closed before the rename. A mounted bucket
- * uploads a file when a descriptor is closed, so a second one would replace the content later.
- * Files outside of the data directory may be on such a mount, and are therefore read back before
- * and after the rename.
+ * <p>The content is written through one descriptor, which is closed before the rename. A mounted
+ * object store bucket uploads a file whenever a descriptor is closed, so a second descriptor would
+ * overwrite the content later. Files outside the data directory may be on such a mount, and are
+ * therefore read back and verified before and after the rename.
  *
- * <p>The directory must exist, so that a late write cannot bring back one that was removed.
+ * <p>The directory must exist, so that a late write cannot re-create a removed directory.
  */
 public final class AtomicFile implements Closeable {
   /** Mode 0600: only the owner can read the file. */
@@ -41,7 +41,7 @@ public final class AtomicFile implements Closeable {
   /** Mode 0644, less the umask: every user who can enter the directory can read the file. */
   public static final String PUBLIC = "rw-r--r--";
 
-  /** Writers of one file take turns, because they share its temporary file. */
+  /** Striped locks that serialize the writers of a file, who share its temporary file. */
   private static final List<Object> LOCKS = Stream.generate(Object::new).limit(256).toList();
 
   private final Path file;
@@ -63,7 +63,7 @@ public final class AtomicFile implements Closeable {
             PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString(permissions)));
   }
 
-  /** Replaces the file's content, which is on the disk when this returns. Thread-safe. */
+  /** Replaces the file's content and syncs it to disk. Thread-safe. */
   public static void replace(Path file, byte[] content, String permissions) throws IOException {
     synchronized (LOCKS.get(Math.floorMod(file.hashCode(), LOCKS.size()))) {
       try (AtomicFile next = open(file, permissions)) {
@@ -73,7 +73,7 @@ public final class AtomicFile implements Closeable {
     }
   }
 
-  /** Replaces the content of a private file for a command; see {@link #openForUser}. */
+  /** Like {@link #replace}, for a file that a CLI command writes; see {@link #openForUser}. */
   public static void replaceForUser(Path file, byte[] content) throws IOException {
     try (AtomicFile next = openForUser(file)) {
       next.out().write(content);
@@ -81,14 +81,15 @@ public final class AtomicFile implements Closeable {
     }
   }
 
-  /** Begins to replace a file of the daemon. One file must have only one writer at a time. */
+  /** Starts replacing a file of the daemon. A file must have only one writer at a time. */
   public static AtomicFile open(Path file, String permissions) throws IOException {
     return new AtomicFile(file, temporaryOf(file), permissions, false);
   }
 
   /**
-   * Begins to replace a private file for a command. The temporary file gets an unused name, since
-   * any other may be taken by the user, and is deleted also if the command is interrupted.
+   * Starts replacing a private file that a CLI command writes. The temporary file has a random
+   * name, so that it cannot overwrite a user's file, and is deleted even if the command is
+   * interrupted.
    */
   public static AtomicFile openForUser(Path file) throws IOException {
     Path temporary = Directories.parent(file).resolve(".skep-" + UUID.randomUUID() + ".part");
@@ -97,15 +98,15 @@ public final class AtomicFile implements Closeable {
   }
 
   /**
-   * Begins to replace a file that other hosts may write too. The temporary file gets an unused
-   * name, which ends with {@code .new}.
+   * Starts replacing a file that other hosts may write too. The temporary file has a random name
+   * that ends with {@code .new}.
    */
   public static AtomicFile openShared(Path file, String permissions) throws IOException {
     Path own = file.resolveSibling(file.getFileName() + "." + UUID.randomUUID());
     return new AtomicFile(file, temporaryOf(own), permissions, true);
   }
 
-  /** The temporary file of {@link #open}. The next write reuses one that a crash has left. */
+  /** The temporary file of {@link #open}. If a crash leaves it behind, the next write reuses it. */
   public static Path temporaryOf(Path file) {
     return file.resolveSibling(file.getFileName() + ".new");
   }
@@ -133,7 +134,7 @@ public final class AtomicFile implements Closeable {
     };
   }
 
-  /** Ends the new content and puts it on the disk, without replacing the old yet. */
+  /** Syncs and closes the temporary file, without replacing the target yet. */
   public void sync() throws IOException {
     if (channel.isOpen()) {
       channel.force(true);
@@ -142,7 +143,7 @@ public final class AtomicFile implements Closeable {
     }
   }
 
-  /** Replaces the file without a sync, which suits files in memory and caches that are checked. */
+  /** Replaces the file without a sync; for files on tmpfs and caches that are validated on read. */
   public void rename() throws IOException {
     channel.close();
     Files.move(temporary, file, StandardCopyOption.ATOMIC_MOVE);
@@ -155,7 +156,7 @@ public final class AtomicFile implements Closeable {
     try {
       Directories.sync(Directories.parent(file));
     } catch (AccessDeniedException _) {
-      // A directory that users may only write to cannot be opened, and so not be synced.
+      // A write-only directory cannot be opened, and therefore cannot be synced.
     }
     readBack(file); // A mounted bucket renames a file by copying it.
   }

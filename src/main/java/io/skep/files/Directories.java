@@ -17,12 +17,12 @@ import java.util.Objects;
 public final class Directories {
   private Directories() {}
 
-  /** The directory of a file, also if its path is only a name. */
+  /** Returns the directory of a file, even if the path is a bare file name. */
   public static Path parent(Path file) {
     return Objects.requireNonNull(file.toAbsolutePath().getParent(), "a file has a directory");
   }
 
-  /** Renames a file or a directory in one step. The new name is on the disk when this returns. */
+  /** Renames a file or directory atomically, and syncs the rename to disk. */
   public static void move(Path from, Path to) throws IOException {
     Files.move(from, to, StandardCopyOption.ATOMIC_MOVE);
     sync(parent(to));
@@ -31,14 +31,14 @@ public final class Directories {
     }
   }
 
-  /** Puts the names in a directory on the disk, or the content of a file. */
+  /** Syncs a directory's entries, or a file's content, to disk. */
   public static void sync(Path path) throws IOException {
     try (FileChannel channel = FileChannel.open(path)) {
       channel.force(true);
     }
   }
 
-  /** Deletes a file, or a directory with all in it, if it exists. Follows no links. */
+  /** Deletes a file or directory tree, if it exists. Does not follow links. */
   public static void delete(Path tree) throws IOException {
     if (!Files.exists(tree)) {
       return;
@@ -49,8 +49,8 @@ public final class Directories {
   }
 
   /**
-   * Lists a tree, each directory after its entries. Follows no links. Unlike {@link Files#walk}, it
-   * does not fail at an entry that is renamed or deleted meanwhile.
+   * Lists a tree, each directory after its entries. Does not follow links. Unlike {@link
+   * Files#walk}, it tolerates entries that are renamed or deleted concurrently.
    */
   public static List<Path> walk(Path tree) throws IOException {
     List<Path> all = new ArrayList<>();

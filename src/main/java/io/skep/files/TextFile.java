@@ -32,17 +32,17 @@ public final class TextFile {
   private static final int HEAD = 4;
   private static final String MARK = "\uFEFF";
 
-  /** Files that were joined with {@code cat} have a mark at the start of each part. */
+  /** Files that were joined with {@code cat} have a byte order mark at the start of each part. */
   private static final Pattern MARKS = Pattern.compile("(?m)^" + MARK + "+");
 
   private static final Pattern LINE_END = Pattern.compile("\r{1,2}\n|\r");
 
-  /** What copying from a web page or a document adds, and {@link String#strip} leaves. */
+  /** Invisible characters that come with pasted text and that {@link String#strip} keeps. */
   private static final String INVISIBLE = MARK + "\u00A0\u200B\u202F";
 
   private TextFile() {}
 
-  /** The file is in none of the encodings. */
+  /** The file is too large, or is not valid in any supported encoding. */
   public static final class NotText extends IOException {
     private static final long serialVersionUID = 1L;
 
@@ -52,9 +52,10 @@ public final class TextFile {
   }
 
   /**
-   * Returns the text, with {@code \n} as the end of lines.
+   * Returns the text, with line ends converted to {@code }.
    *
-   * @throws NotText rather than guess a code page, which would change a password or a label
+   * @throws NotText if the encoding is invalid. Guessing a code page could corrupt a password or a
+   *     label
    */
   public static String read(Path file) throws IOException {
     byte[] bytes = bytes(file);
@@ -79,7 +80,7 @@ public final class TextFile {
     return normal(new String(bytes, charset(bytes)));
   }
 
-  /** Decodes a stream of any length. What is not in its encoding becomes U+FFFD. */
+  /** Decodes a stream of any length. Malformed input becomes U+FFFD. */
   public static BufferedReader reader(InputStream stream) throws IOException {
     PushbackInputStream in = new PushbackInputStream(stream, HEAD);
     byte[] head = in.readNBytes(HEAD);
@@ -110,7 +111,7 @@ public final class TextFile {
     return MARKS.matcher(LINE_END.matcher(text).replaceAll("\n")).replaceAll("");
   }
 
-  /** Without a mark, UTF-16 shows by the zero in its first character, if that is ASCII. */
+  /** Detects the encoding by the BOM, or UTF-16 by the zero byte of a leading ASCII character. */
   private static Charset charset(byte[] head) {
     for (Charset charset : List.of(UTF_32LE, UTF_32BE, UTF_16LE, UTF_16BE)) {
       if (startsWithMark(head, charset)) {

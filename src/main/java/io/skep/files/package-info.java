@@ -1,4 +1,4 @@
-/** Replaces files atomically, changes directories, and reads the text files that people save. */
+/** File utilities: atomic replacement, directory operations, text decoding and age encryption. */
 @NullMarked
 package io.skep.files;
 

@@ -4,8 +4,8 @@ import java.time.Instant;
 import java.time.InstantSource;
 
 /**
- * A clock for waits within one process. It begins at the time of day, and does not follow when that
- * is set. Its times must not be stored, or compared with those of another clock.
+ * A monotonic clock for timeouts within one process. It starts at the wall-clock time but ignores
+ * later adjustments, so its times must not be stored or compared with those of another clock.
  */
 public final class SteadyClock implements InstantSource {
   private final Instant start = Instant.now();

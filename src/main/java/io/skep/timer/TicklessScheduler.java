@@ -47,7 +47,6 @@ public final class TicklessScheduler extends AbstractScheduler implements Closea
     return 1e9 / tickNanos;
   }
 
-  /** Throws {@link IllegalStateException} after {@link #close}. */
   @Override
   public Cancellable scheduleOnce(FiniteDuration delay, Runnable task, ExecutionContext executor) {
     return start(new Timer(task, executor, 0), delay);
@@ -81,12 +80,13 @@ public final class TicklessScheduler extends AbstractScheduler implements Closea
     }
     if (!timer.plan(System.nanoTime() + Math.min(delay.toNanos(), LONGEST_NANOS))) {
       String why = "cannot enqueue after timer shutdown";
-      throw new IllegalStateException(why, new SchedulerException(why)); // as Pekko expects it
+      // the exception that Pekko expects
+      throw new IllegalStateException(why, new SchedulerException(why));
     }
     return timer;
   }
 
-  /** Drops all timers, except that it runs those that ask for it, such as timeouts of asks. */
+  /** Drops all timers, but runs those marked {@code TaskRunOnClose}, such as ask timeouts. */
   @Override
   public void close() {
     thread.shutdownNow();
@@ -107,7 +107,7 @@ public final class TicklessScheduler extends AbstractScheduler implements Closea
     private final Runnable task;
     private final ExecutionContext executor;
 
-    /** Zero if it fires once. */
+    /** Zero for a one-shot timer. */
     private final long intervalNanos;
 
     private volatile State state = State.WAITING;
@@ -119,7 +119,7 @@ public final class TicklessScheduler extends AbstractScheduler implements Closea
       this.intervalNanos = intervalNanos;
     }
 
-    /** Returns false if the scheduler is closed. */
+    /** Schedules the next run, at a {@code nanoTime}. Returns false if the scheduler is closed. */
     synchronized boolean plan(long due) {
       long left = due - System.nanoTime();
       try {
@@ -149,7 +149,7 @@ public final class TicklessScheduler extends AbstractScheduler implements Closea
       }
     }
 
-    /** Returns whether the task has ended normally. */
+    /** Runs the task, and returns false if it throws. */
     boolean run() {
       try {
         task.run();
@@ -162,7 +162,7 @@ public final class TicklessScheduler extends AbstractScheduler implements Closea
       }
     }
 
-    /** Returns false if the timer has ended before. */
+    /** Moves a waiting timer to a final state. Returns false if it was no longer waiting. */
     synchronized boolean end(State how) {
       if (state != State.WAITING) {
         return false;

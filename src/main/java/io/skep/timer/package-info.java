@@ -1,4 +1,4 @@
-/** The timers of the actor systems, and a clock for waits. */
+/** The scheduler of the Pekko actor systems, and a monotonic clock. */
 @NullMarked
 package io.skep.timer;
 

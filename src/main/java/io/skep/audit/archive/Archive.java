@@ -20,16 +20,17 @@ import java.util.Set;
 import java.util.stream.Stream;
 
 /**
- * An archive for readers.
+ * Reads the archive of old events: a directory of pieces, which are encrypted files that each hold
+ * a range of the event log.
  *
- * @param keys secret keys, of which one must open each piece
- * @param pieces all that the directory has, also those that a leader wrote in vain
+ * @param keys secret age keys; each piece must open with one of them
+ * @param pieces all pieces in the directory, including those that a leader wrote but never used
  */
 public record Archive(Path directory, List<String> keys, List<Piece> pieces) {
   private static final Comparator<Piece> NEWEST =
       Comparator.comparing(Piece::time).thenComparingLong(Piece::last);
 
-  /** Lists the pieces of a directory, or of the one that a piece is in, up to that piece. */
+  /** Opens the archive in a directory or, given a piece's file, the archive up to that piece. */
   public static Archive at(Path place, List<String> keys) throws IOException {
     Optional<Piece> last = Files.isRegularFile(place) ? piece(place) : Optional.empty();
     Path directory = last.isPresent() ? Directories.parent(place) : place;
@@ -55,7 +56,7 @@ public record Archive(Path directory, List<String> keys, List<Piece> pieces) {
     return Piece.named(String.valueOf(file.getFileName()));
   }
 
-  /** Returns the pieces that lead to the newest one, the oldest first. Missing ones leave gaps. */
+  /** Returns the newest piece and its predecessors, oldest first. Skips over missing pieces. */
   public List<Piece> chain() {
     List<Piece> chain = new ArrayList<>();
     for (Optional<Piece> next = pieces.stream().max(NEWEST);
@@ -66,9 +67,7 @@ public record Archive(Path directory, List<String> keys, List<Piece> pieces) {
     return chain.reversed();
   }
 
-  /**
-   * If several pieces end right before one, only its first line says which of them it continues.
-   */
+  /** Returns a piece's predecessor. If several end right before it, its header decides. */
   private Optional<Piece> previous(Piece next) {
     if (pieces.stream().filter(piece -> piece.last() + 1 == next.first()).count() < 2) {
       return before(next.first());
@@ -78,19 +77,19 @@ public record Archive(Path directory, List<String> keys, List<Piece> pieces) {
           .filter(piece -> piece.last() < next.first())
           .or(() -> before(next.first()));
     } catch (ForgedException _) {
-      return before(next.first()); // Whoever reads that piece is told what is wrong with it.
+      return before(next.first()); // The error is reported when that piece is read.
     }
   }
 
-  /** Returns the pieces that are not in the {@link #chain}, as they overlap it. */
+  /** Returns the pieces that overlap the {@link #chain} but are not part of it. */
   public List<Piece> aside() {
     Set<Piece> chain = Set.copyOf(chain());
     return pieces.stream().filter(piece -> !chain.contains(piece)).sorted(NEWEST).toList();
   }
 
   /**
-   * Returns the first events up to an index that no piece has, judging by names alone. Those before
-   * the oldest piece do not count, as old pieces may be kept elsewhere.
+   * Returns the first range of events up to index {@code end} that no piece covers, judging by file
+   * names. Events before the oldest piece do not count, because old pieces may be stored elsewhere.
    */
   public Optional<String> gap(long end) {
     long next = pieces.stream().mapToLong(Piece::first).min().orElse(end + 1);
@@ -105,30 +104,30 @@ public record Archive(Path directory, List<String> keys, List<Piece> pieces) {
     return next > last ? Optional.empty() : Optional.of(next + " to " + last);
   }
 
-  /** Returns the oldest piece whose file has no content. */
+  /** Returns the oldest piece in the chain whose file is empty. */
   public Optional<Piece> firstEmpty() {
     return chain().stream()
         .filter(piece -> directory.resolve(piece.name()).toFile().length() == 0)
         .findFirst();
   }
 
-  /** Returns the piece that ends nearest before an event. */
+  /** Returns the last piece that ends before the event with this index. */
   Optional<Piece> before(long index) {
     return pieces.stream()
         .filter(piece -> piece.last() < index)
         .max(Comparator.comparingLong(Piece::last).thenComparing(NEWEST));
   }
 
-  /** Reads the export that a piece has inside its encryption. */
+  /** Reads the decrypted content of a piece, which is a log export. */
   @FunctionalInterface
   public interface Reader<T> {
     T read(InputStream export) throws IOException, ForgedException;
   }
 
   /**
-   * Reads a piece.
+   * Decrypts and reads a piece.
    *
-   * @throws ForgedException with the piece's name, if it is missing, does not open or was changed
+   * @throws ForgedException if the piece is missing, cannot be decrypted or was altered
    */
   public <T> T read(Piece piece, Reader<T> reader) throws ForgedException {
     return read(directory.resolve(piece.name()), keys, piece, reader);

@@ -21,11 +21,13 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Verifies that the pieces of an archive, and an export after them, are one log. It goes from the
- * newest event back: the root of each file is the start of the one after it, so only the signature
- * of the newest needs to be trusted. From 0.5.0 on, each file also signs the key of the one before
- * it, and so vouches for that file's list of events without content. Needs some 100 bytes for each
- * event that a file keeps from outside of its range.
+ * Verifies that the files of the event archive (its pieces), and optionally an export that follows
+ * them, form one unaltered log.
+ *
+ * <p>It works backwards: each file's Merkle root must match the start of the next file, so only the
+ * newest file's signature has to be trusted. From 0.5.0 on, each file also signs the previous
+ * file's key, and thereby vouches for that file's list of gaps (events without content). Needs
+ * about 100 bytes per kept event, which is an event that a file repeats from outside its own range.
  */
 public final class ArchiveVerifier implements ExportVerifier.Progress {
   private static final String RETENTION = EntityKind.HISTORY.persistenceId("");
@@ -35,10 +37,10 @@ public final class ArchiveVerifier implements ExportVerifier.Progress {
   private final ExportVerifier.Progress progress;
   private final List<String> problems = new ArrayList<>();
 
-  /** What later files say that earlier events are. */
+  /** The hashes that later files claim for their kept events, by index, until they are checked. */
   private final Map<Long, Hash> claimed = new HashMap<>();
 
-  /** The events that record states, which earlier pieces have copied. */
+  /** The hashes of retention events by index. Earlier pieces contain copies of these events. */
   private final Map<Long, Hash> records = new HashMap<>();
 
   private final List<Long> disputed = new ArrayList<>();
@@ -47,22 +49,22 @@ public final class ArchiveVerifier implements ExportVerifier.Progress {
   private long emptied;
   private int pieces;
 
-  /** The gaps that no trusted key has signed. */
+  /** The events without content that no trusted key has signed for. */
   private Gaps gaps = Gaps.NONE;
 
   /**
-   * The result.
+   * The outcome of the verification.
    *
-   * @param whole the newest file, with the emptied events and unsigned gaps of all; null if that is
-   *     not intact
-   * @param problems one for each piece that is missing or wrong, the oldest first
+   * @param whole the newest file's result, with the emptied events and unsigned gaps of all files;
+   *     null if that file is invalid
+   * @param problems one for each missing or invalid piece, oldest first
    */
   public record Result(@Nullable Verified whole, int pieces, List<String> problems) {}
 
   /**
-   * Creates it for one use.
+   * Creates a single-use verifier.
    *
-   * @param earlier must be the beginning of the same log; null for none
+   * @param earlier a checkpoint that must be a prefix of the same log; null for none
    */
   public ArchiveVerifier(
       Archive archive, @Nullable Earlier earlier, ExportVerifier.Progress progress) {
@@ -71,7 +73,7 @@ public final class ArchiveVerifier implements ExportVerifier.Progress {
     this.progress = progress;
   }
 
-  /** Verifies an export and all pieces before it; throws if the export itself is wrong. */
+  /** Verifies an export and all pieces before it. Throws if the export itself is invalid. */
   public Result verify(InputStream export, List<VerifierKey> keys)
       throws IOException, ForgedException {
     Verified newest = ExportVerifier.verify(export, keys, earlier, this);
@@ -82,7 +84,7 @@ public final class ArchiveVerifier implements ExportVerifier.Progress {
     return result(newest, "");
   }
 
-  /** Verifies the newest piece, which the archive must have, and all before it. */
+  /** Verifies all pieces of the archive, which must not be empty. */
   public Result verify(List<VerifierKey> keys) {
     Piece last = archive.chain().getLast();
     Optional<Verified> newest = verify(last, keys, earlier, true);
@@ -146,7 +148,7 @@ public final class ArchiveVerifier implements ExportVerifier.Progress {
     }
   }
 
-  /** Returns the piece before one that cannot tell, without a tree; names a gap in between. */
+  /** Finds a file's predecessor by name, if its header is unusable. Reports missing events. */
   private ExportStart guessed(long first) {
     Optional<Piece> before = archive.before(first);
     long last = before.map(Piece::last).orElse(0L);
@@ -159,7 +161,8 @@ public final class ArchiveVerifier implements ExportVerifier.Progress {
   /**
    * Verifies one piece.
    *
-   * @param isTrusted whether its signer is; otherwise anybody could have signed its gaps
+   * @param isTrusted whether its signer is trusted; if not, the signature of its gaps proves
+   *     nothing
    */
   private Optional<Verified> verify(
       Piece piece, List<VerifierKey> keys, @Nullable Earlier within, boolean isTrusted) {

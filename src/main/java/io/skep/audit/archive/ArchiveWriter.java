@@ -22,7 +22,8 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /**
- * Adds pieces to an archive. It never changes or deletes another file there.
+ * Adds pieces (encrypted exports of a range of old events) to the archive directory. Never changes
+ * or deletes an existing piece.
  *
  * @param recipients a file with the public keys for which pieces are encrypted
  */
@@ -31,11 +32,12 @@ public record ArchiveWriter(Path directory, Path recipients) {
   private static final String UNFINISHED = "[0-9]*Z-????????.age.*-*-*-*-*.new";
 
   /**
-   * Makes sure that this is the swarm's archive, and marks an unused directory as such. So a mount
-   * that is missing on this manager stops the archive, and does not scatter it.
+   * Checks that the directory has this swarm's marker file, or creates the marker in an unused
+   * directory. If the shared mount is missing on this manager, archiving thus fails instead of
+   * scattering pieces across hosts.
    *
-   * @param owner names the swarm
-   * @param hasPieces whether the swarm has written pieces under that name
+   * @param owner identifies the swarm
+   * @param hasPieces whether the swarm has already written pieces as that owner
    */
   public void claim(String owner, boolean hasPieces) throws IOException {
     if (!directory.isAbsolute() || !Files.isDirectory(directory)) {
@@ -73,12 +75,12 @@ public record ArchiveWriter(Path directory, Path recipients) {
   }
 
   /**
-   * Writes a piece and verifies it, for which it is also encrypted for a key that is forgotten
-   * afterwards. A former leader may still be writing the same piece, so a file gets the piece's
-   * name only when it is verified, and is never deleted then.
+   * Writes a piece and verifies it, using a throwaway key as an extra recipient. A deposed leader
+   * may still be writing the same piece, so the file gets its final name only once it is verified,
+   * and is never deleted after that.
    *
-   * @param export returns the next bytes of the export; empty at its end
-   * @param root what the tree over the log has at the piece's last event
+   * @param export supplies the next bytes of the export; empty at its end
+   * @param root the expected Merkle root of the log at the piece's last event
    */
   public void write(
       Piece piece, Supplier<Optional<byte[]>> export, Hash root, ExportVerifier.Progress progress)

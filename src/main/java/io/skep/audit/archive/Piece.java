@@ -17,11 +17,11 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * A file of the archive: an export of some events, encrypted with age. Its name is {@code
- * FIRST-LAST-TIME-ROOT.age}, so two histories that have forked never use the same one.
+ * A file of the archive: an age-encrypted export of the events with indexes {@code first} to {@code
+ * last}. Its name is {@code FIRST-LAST-TIME-ROOT.age}, so forked histories never share a name.
  *
  * @param time when its last event was written, rounded up to a second
- * @param root the first digits of the root of the tree up to that event
+ * @param root the first eight hex digits of the log's Merkle root at that event
  */
 public record Piece(long first, long last, Instant time, String root) {
   private static final DateTimeFormatter TIME =
@@ -29,13 +29,12 @@ public record Piece(long first, long last, Instant time, String root) {
   private static final Pattern NAME =
       Pattern.compile("([0-9]{12,18})-([0-9]{12,18})-([0-9]{8}T[0-9]{6}Z)-([0-9a-f]{8})\\.age");
 
-  /** Returns the piece with these events. */
   public static Piece of(long first, long last, Instant time, Hash root) {
     Instant second = time.plusSeconds(1).minusNanos(1).truncatedTo(ChronoUnit.SECONDS);
     return new Piece(first, last, second, HexFormat.of().formatHex(root.bytes(), 0, 4));
   }
 
-  /** Reads the name of a file; empty if it is no piece. */
+  /** Parses a file name; empty if it is not the name of a piece. */
   public static Optional<Piece> named(String name) {
     Matcher parts = NAME.matcher(name);
     try {
@@ -57,7 +56,7 @@ public record Piece(long first, long last, Instant time, String root) {
     }
   }
 
-  /** Throws unless the file with this name has what the name says. */
+  /** Throws unless the verified file has the range, time and root that this name states. */
   public void requireContent(Verified file) throws ForgedException {
     long after = file.start().after();
     Checkpoint end = file.checkpoint();

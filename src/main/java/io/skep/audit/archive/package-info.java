@@ -1,4 +1,4 @@
-/** The files of the archive of old history: their names, and how they are written and verified. */
+/** Reads, writes and verifies the archive: encrypted files with the log's oldest events. */
 @NullMarked
 package io.skep.audit.archive;
 

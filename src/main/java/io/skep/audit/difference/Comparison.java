@@ -21,16 +21,11 @@ import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/** One walk through two specs in Docker's JSON, which collects their differences. */
+/** Walks two specs in Docker's JSON format side by side, and collects their differences. */
 final class Comparison {
   private static final JsonNode NONE = MissingNode.getInstance();
 
-  /**
-   * Where a value is.
-   *
-   * @param name what people call it, such as {@code limit memory}
-   * @param field its own name in JSON
-   */
+  /** A value's display name, such as {@code limit memory}, and its JSON field name. */
   private record Place(String name, String field) {
     Place child(String child) {
       return new Place(joined(name, Fields.name(field, child)), child);
@@ -45,7 +40,7 @@ final class Comparison {
   private final Masking masking;
   private final List<Difference> found = new ArrayList<>();
 
-  /** Clients write the same in different ways, such as an empty list or none. */
+  /** Differences in notation only, such as an empty list versus a missing one. */
   private final List<Difference> spellings = new ArrayList<>();
 
   private Comparison(UnaryOperator<String> networks, Masking masking) {
@@ -53,7 +48,7 @@ final class Comparison {
     this.masking = masking;
   }
 
-  /** Returns the differences; those of spelling only if there are no others. */
+  /** Returns the differences. Those in notation only are returned if there are no others. */
   static List<Difference> of(
       JsonNode from, JsonNode to, UnaryOperator<String> networks, Masking masking) {
     Comparison comparison = new Comparison(networks, masking);
@@ -175,7 +170,7 @@ final class Comparison {
     }
   }
 
-  /** Of variables with the same name, the container gets the last. */
+  /** Indexes variables by name. Of duplicates the last wins, as it does in the container. */
   private static JsonNode byName(JsonNode variables) {
     ObjectNode byName = JsonNodeFactory.instance.objectNode();
     for (String variable : Fields.words(variables)) {
@@ -213,7 +208,7 @@ final class Comparison {
         .collect(Collectors.toCollection(ArrayList::new));
   }
 
-  /** Takes the entries that have the same key out of both lists. */
+  /** Removes the entries with equal keys from both lists, and reports each such pair. */
   private static void pair(
       List<Entry> old,
       List<Entry> now,

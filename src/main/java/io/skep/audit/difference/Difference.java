@@ -12,12 +12,12 @@ import org.jspecify.annotations.Nullable;
 /**
  * A setting, or an entry of a list, that differs between two specs.
  *
- * @param field as people call it, such as {@code env} or {@code mount /data source}
- * @param key the name of a variable, label or option; else empty
- * @param from the whole value before; null if there was none
- * @param to the whole value afterwards; null if there is none
+ * @param field the display name, such as {@code env} or {@code mount /data source}
+ * @param key the name of a variable, label or option; otherwise empty
+ * @param from the complete old value; null if there was none
+ * @param to the complete new value; null if there is none
  * @param masked whether credentials in the values are masked
- * @param text all of it in one line, in which long values are shortened
+ * @param text a one-line description, with long values shortened
  */
 public record Difference(
     String field,
@@ -27,10 +27,8 @@ public record Difference(
     @Nullable String to,
     boolean masked,
     String text) {
-  /** How many differences a line names at most. */
   private static final int MOST = 100;
 
-  /** How something differs. */
   public enum How {
     ADDED,
     REMOVED,
@@ -38,12 +36,12 @@ public record Difference(
     REORDERED
   }
 
-  /** Escapes the text. */
+  /** Escapes control characters in the text. */
   public Difference {
     text = PlainText.line(text);
   }
 
-  /** Returns the change of a value that is short and no credential. */
+  /** Returns a change whose values need neither shortening nor masking. */
   public static Difference of(String field, String from, String to) {
     return new Difference(
         field, "", How.CHANGED, from, to, false, field + " " + from + " -> " + to);

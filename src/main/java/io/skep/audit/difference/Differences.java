@@ -10,13 +10,9 @@ import java.util.List;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 
-/**
- * Compares specs entry by entry: variables and labels by name, mounts by target, and so on.
- *
- * @param networks returns the name of a network by its id
- */
+/** Compares specs entry by entry: variables and labels by name, mounts by target, and so on. */
 public record Differences(UnaryOperator<String> networks, Masking masking) {
-  /** Returns a comparison that names networks as the first of these views that has them. */
+  /** Returns an instance that looks up network names in these views, in order. */
   public static Differences in(Masking masking, SwarmView... views) {
     return new Differences(
         id ->
@@ -27,17 +23,16 @@ public record Differences(UnaryOperator<String> networks, Masking masking) {
         masking);
   }
 
-  /** Returns what differs between two specs of the same kind. */
   public List<Difference> between(Record from, Record to) {
     return from.equals(to) ? List.of() : between(SpecJson.tree(from), SpecJson.tree(to));
   }
 
-  /** The same for specs in Docker's JSON. */
   public List<Difference> between(JsonNode from, JsonNode to) {
     List<Difference> all = Comparison.of(from, to, networks, masking);
     return all.stream().filter(each -> !repeatsImage(each, all)).toList();
   }
 
+  // The image label of a stack's service only repeats the change of the image.
   private static boolean repeatsImage(Difference label, List<Difference> all) {
     return label.key().equals(StackSpec.IMAGE)
         && all.stream()

@@ -7,22 +7,16 @@ import java.util.List;
 import java.util.function.UnaryOperator;
 
 /**
- * An entry of a list, such as a mount or a port.
+ * An entry of a list in a spec, such as a mount or a port, prepared for comparison.
  *
- * @param title what people call it
- * @param identities what makes it the same entry as one in another list, the strongest first
- * @param rest the fields that the title does not tell
+ * @param title its display name
+ * @param identities keys for matching it with an entry of the other spec, the most reliable first
+ * @param rest the JSON fields that are not part of the title
  */
 record Entry(String title, List<String> identities, JsonNode rest) {
-  /** How many identities an entry has at most. */
   static final int IDENTITIES = 2;
 
-  /**
-   * Reads an entry.
-   *
-   * @param list the field that holds it
-   * @param networks returns the name of a network by its id
-   */
+  /** Parses an entry of the list in the given JSON field. */
   static Entry of(String list, JsonNode entry, UnaryOperator<String> networks) {
     if (!entry.isObject()) {
       String text = entry.isArray() ? String.join("=", Fields.words(entry)) : entry.asText();
@@ -56,7 +50,7 @@ record Entry(String title, List<String> identities, JsonNode rest) {
     return new Entry(title, List.of(title), rest);
   }
 
-  /** A network that was created again has its name, but another id. */
+  /** Identifies a network by name, because a re-created network has a new id. */
   private static Entry network(ObjectNode rest, UnaryOperator<String> networks) {
     String id = take(rest, "Target");
     return named(networks.apply(id), rest.put("ID", id));
@@ -95,7 +89,7 @@ record Entry(String title, List<String> identities, JsonNode rest) {
     return identities.get(Math.min(rank, identities.size() - 1));
   }
 
-  /** Returns the rest without the id of the object, which says nothing beside a new name. */
+  /** Returns the other fields without the object's id, which adds nothing to a changed name. */
   JsonNode restWithoutId() {
     return rest.<ObjectNode>deepCopy().without(List.of("ID", "SecretID", "ConfigID"));
   }

@@ -4,7 +4,7 @@ import io.skep.model.display.PlainText;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
-/** Shortens the values of a difference, so that what differs remains. */
+/** Shortens long values for a one-line diff, keeping the part that differs. */
 final class Excerpts {
   private static final int LONGEST = 72;
   private static final int CONTEXT = 16;
@@ -12,7 +12,7 @@ final class Excerpts {
 
   private Excerpts() {}
 
-  /** Returns {@code FROM -> TO}. Of long values, the start and end that both have are left out. */
+  /** Returns {@code FROM -> TO}. Long values lose most of their common prefix and suffix. */
   static String arrow(@Nullable String from, @Nullable String to) {
     if (from == null || to == null) {
       return of(from) + " -> " + of(to);
@@ -31,12 +31,12 @@ final class Excerpts {
     return part(one, start, end) + " -> " + part(other, start, end);
   }
 
-  /** Returns a value on its own. */
+  /** Returns a single value, shortened in the middle if it is long. */
   static String of(@Nullable String value) {
     return value == null ? "(none)" : part(value.codePoints().toArray(), 0, 0);
   }
 
-  /** Returns the name of a variable or label; those of Traefik are long, and must stay whole. */
+  /** Formats a variable or label name. The limit is higher, so that Traefik's long labels fit. */
   static String name(String key) {
     return key.length() > 3 * LONGEST || needsQuotes(key) ? of(key) : key;
   }
@@ -53,7 +53,7 @@ final class Excerpts {
     return needsQuotes(text) ? PlainText.quoted(text) : text;
   }
 
-  /** Quotes show where a value ends, if it has blanks around it or could pass for a summary. */
+  /** Whether the text is ambiguous without quotes, for example if it contains a separator. */
   private static boolean needsQuotes(String text) {
     return text.isEmpty()
         || !text.strip().equals(text)

@@ -10,9 +10,9 @@ import java.util.Set;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/** What people call the fields of specs, mostly after Docker's options, and how they write them. */
+/** Display names and value formats for the JSON fields of specs, mostly as in Docker's CLI. */
 final class Fields {
-  /** By {@code Field} or {@code Parent/Field}. A field with no name only groups others. */
+  /** Display names by {@code Field} or {@code Parent/Field}; empty for mere grouping fields. */
   private static final Map<String, String> NAMES =
       table(
           """
@@ -56,28 +56,28 @@ final class Fields {
     return NAMES.getOrDefault(parent + "/" + field, NAMES.getOrDefault(field, words(field)));
   }
 
-  /** Returns the name by which a value is masked. Only one field of a spec is a credential. */
+  /** Returns the name to pass to {@link Masking} for a field. Only the CA key is a credential. */
   static String credentialName(String field) {
     return field.equals("SigningCAKey") ? "key" : "";
   }
 
-  /** Whether a new entry has this value unless the user asks for another. */
+  /** Whether this is a default value, which the description of a new entry omits. */
   static boolean isUsual(String name, @Nullable String value) {
     return Set.of("uid 0", "gid 0", "mode 0444", "publish mode ingress")
         .contains(name + " " + value);
   }
 
-  /** Whether users choose the keys of this object. */
+  /** Whether the field is a map with user-defined keys. */
   static boolean isMap(String field) {
     return MAPS.contains(field);
   }
 
-  /** Whether this list is one value, in which each word depends on its place. */
+  /** Whether the field is a command line, which is compared as one value and not as a list. */
   static boolean isCommand(String field) {
     return COMMANDS.contains(field);
   }
 
-  /** Returns a value that is neither an object nor a list of entries. */
+  /** Formats a scalar or a command line, with its unit and with credentials masked. */
   static String value(String field, JsonNode value, Masking masking) {
     if (value.isArray()) {
       return masking.commandLine(words(value));

@@ -3,7 +3,7 @@ package io.skep.audit.difference;
 import java.math.BigDecimal;
 import java.time.Duration;
 
-/** Writes numbers in the units that people type. Nothing is rounded, so no two read the same. */
+/** Formats numbers in human-readable units, without rounding, so distinct values stay distinct. */
 final class Units {
   private static final String PREFIXES = "KMGTP";
 

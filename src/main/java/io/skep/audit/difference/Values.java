@@ -5,7 +5,7 @@ import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/** Words the change of one value, which may be masked. */
+/** Describes the change of a single value, in which credentials may be masked. */
 final class Values {
   private static final String DIGEST = "@sha256:";
   private static final int DIGITS = 12;
@@ -13,10 +13,10 @@ final class Values {
   private Values() {}
 
   /**
-   * Returns the difference between two values as they may be shown.
+   * Returns the difference between two values that are already masked.
    *
-   * @param omittedBefore what masking has left out of {@code from}
-   * @param omittedAfter the same for {@code to}
+   * @param omittedBefore the parts that masking has hidden in {@code from}
+   * @param omittedAfter the parts that masking has hidden in {@code to}
    */
   static Difference differ(
       String field,
@@ -43,7 +43,7 @@ final class Values {
     return new Difference(field, key, how, from, to, masked, name + " " + change);
   }
 
-  /** The digest of an image is shown only if nothing else in its name has changed. */
+  /** Describes an image change. Shows the digest only if the rest of the name is unchanged. */
   private static String images(String from, String to) {
     for (int digits : new int[] {-DIGEST.length(), DIGITS}) {
       if (!cut(from, digits).equals(cut(to, digits))) {

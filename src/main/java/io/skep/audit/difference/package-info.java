@@ -1,4 +1,4 @@
-/** Finds what differs between two specs, entry by entry, and words it for people. */
+/** Compares two specs entry by entry, and describes the differences for users. */
 @NullMarked
 package io.skep.audit.difference;
 

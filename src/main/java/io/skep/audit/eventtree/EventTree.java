@@ -23,17 +23,18 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The Merkle tree over the events of this manager's log, which it follows. Thread-safe.
+ * Maintains the Merkle tree over this manager's event log, and signs checkpoints of it. Hashes are
+ * served in tiles of 256, as in C2SP {@code tlog-tiles}. Thread-safe.
  *
- * <p>The hashes are a cache: their directory can be deleted while the daemon is stopped. While it
- * exists, it binds this manager to the events that it has seen: if the log does not continue them,
- * no more checkpoints are signed.
+ * <p>The stored hashes are a cache: their directory can be deleted while the daemon is stopped.
+ * While they exist, they also reveal tampering: if the log no longer matches them, no more
+ * checkpoints are signed.
  */
 public final class EventTree implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(EventTree.class);
   private static final long RETRY_NANOS = 1_000_000_000;
 
-  /** How long events gather before they are hashed, unless somebody waits for them. */
+  /** How long to batch new events before hashing them, unless a caller is waiting. */
   private static final long GATHER_MILLIS = 100;
 
   private final EventLog log;
@@ -48,15 +49,16 @@ public final class EventTree implements AutoCloseable {
     this.log = log;
     this.files = files;
     this.signer = signer;
-    // The last known event is read again, to see that the log still has it.
+    // Reads the last hashed event again, to check that the log still has it unchanged.
     this.subscription = log.subscribe(Math.max(0, files.range().size() - 1), this::follow);
   }
 
   /**
-   * Starts to follow the log.
+   * Opens the tree and subscribes it to the log.
    *
-   * @param folder for the hashes
-   * @param signer signs the checkpoints; its name is that of the log, the same on all managers
+   * @param folder stores the hashes
+   * @param signer signs the checkpoints; its name identifies the log and is the same on all
+   *     managers
    */
   public static EventTree of(EventLog log, Path folder, SignerKey signer) throws IOException {
     return new EventTree(log, TreeFiles.open(folder), signer);
@@ -92,9 +94,7 @@ public final class EventTree implements AutoCloseable {
     }
   }
 
-  /**
-   * A manager that lacks events of the archive goes on from the hashes that the log has recorded.
-   */
+  /** If the tree lacks events that are already archived, resumes from the hashes in the log. */
   private void jumpTo(long archived) {
     if (files.range().size() < archived) {
       byte[] edge = Base64.getDecoder().decode(ArchiveRecord.in(log, archived).state().tree());
@@ -102,7 +102,7 @@ public final class EventTree implements AutoCloseable {
     }
   }
 
-  /** Pauses, as waking this thread and writing a file for each commit would slow down writes. */
+  /** Waits for more events, because a file write per commit would slow down the log. */
   private synchronized void gather() {
     long size = files.range().size();
     if (!closed && wanted <= size && log.lastIndex() - size < TilePath.WIDTH) {
@@ -132,7 +132,7 @@ public final class EventTree implements AutoCloseable {
     void run() throws IOException;
   }
 
-  /** Changes the files; if the disk is full, as soon as it is not any more. */
+  /** Applies a change to the files, and retries until it succeeds, for example on a full disk. */
   private void write(Change change) {
     for (boolean isRetried = false; !closed; isRetried = true) {
       try {
@@ -159,20 +159,19 @@ public final class EventTree implements AutoCloseable {
     notifyAll();
   }
 
-  /** Why the tree does not follow the log; empty if it does. */
+  /** Returns why the tree cannot keep up with the log; empty if it can. */
   public synchronized Optional<String> trouble() {
     return Optional.of(trouble).filter(why -> !why.isEmpty());
   }
 
-  /** The key that signs the checkpoints of this manager. */
   public VerifierKey key() {
     return signer.verifier();
   }
 
   /**
-   * Waits until the tree has all events that the log has now.
+   * Waits until the tree covers all events that are currently in the log, and signs it.
    *
-   * @throws TreeUnavailableException with the reason if it does not have them in time
+   * @throws TreeUnavailableException on a timeout, or if the tree does not match the log
    */
   public synchronized SignedTree signed(Duration limit) throws InterruptedException {
     long expected = log.lastIndex();
@@ -198,7 +197,7 @@ public final class EventTree implements AutoCloseable {
     return new SignedTree(range, signer, files, log);
   }
 
-  /** The hashes of a tile; empty if the tree does not have all of them yet, or any more. */
+  /** Returns a tile's hashes; empty if the tree does not reach that far, or they are archived. */
   public Optional<byte[]> tile(int level, TilePath tile) {
     long end = tile.index() * TilePath.WIDTH + tile.width();
     return end <= TreeFiles.count(files.range().size(), level) && files.has(level, tile)
@@ -207,8 +206,8 @@ public final class EventTree implements AutoCloseable {
   }
 
   /**
-   * The leaves of a tile, each after its length in two bytes, as in C2SP {@code tlog-tiles}; empty
-   * if the tree does not have all of them yet.
+   * Returns a tile's leaves, each prefixed with its length in two bytes; empty if the tree does not
+   * reach that far, or they are archived.
    */
   public Optional<byte[]> entries(TilePath tile) {
     long first = tile.index() * TilePath.WIDTH + 1;
@@ -229,9 +228,7 @@ public final class EventTree implements AutoCloseable {
     return Optional.of(entries.toByteArray());
   }
 
-  /**
-   * Ends the subscription. What was not yet saved is hashed again at the next start if that fails.
-   */
+  /** Unsubscribes and saves the tree. If saving fails, the next start hashes the rest again. */
   @Override
   public void close() {
     closed = true;

@@ -26,7 +26,9 @@ import java.util.zip.GZIPOutputStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Writes an export piece by piece, see {@link ExportLines}. Needs the memory of 512 events. Not
+ * Streams an export of the event log, in the format of {@link ExportLines}. A tile is a group of
+ * 256 Merkle tree hashes. "Kept" events lie outside the exported range but are needed to interpret
+ * it, and "gaps" are events whose content was removed. Holds at most 512 events in memory. Not
  * thread-safe.
  */
 public final class Export {
@@ -40,14 +42,15 @@ public final class Export {
   private final GZIPOutputStream out;
   private final CompactRange keptSoFar = CompactRange.empty();
 
-  /** The events outside of the range that are still to be written; null at all other times. */
+  /** The kept events that remain to be written; null outside that section of the file. */
   private @Nullable Iterator<StoredEvent> kept;
 
   private final BitSet keptGaps = new BitSet();
 
-  /** The events of the last, partial tile. They are read with its line, which signs their gaps. */
+  /** The events of the last, partial tile. Read early, because the tile's line signs their gaps. */
   private List<LoggedRecord> rest = List.of();
 
+  /** The index of the last written event; -1 before the header, and size + 1 at the end. */
   private long written = -1;
 
   Export(Checkpoint checkpoint, SignerKey signer, TreeFiles files, EventLog log) {
@@ -67,7 +70,7 @@ public final class Export {
     }
   }
 
-  /** Returns the next bytes of the file, which may be none; empty at its end. Reads from disk. */
+  /** Returns the next chunk, which may have length 0; empty at the end. Reads from disk. */
   public Optional<byte[]> next() {
     if (written > size) {
       return Optional.empty();
@@ -168,7 +171,7 @@ public final class Export {
     written += events.size();
   }
 
-  /** Writes the line of a tile of level 0, and returns its events. */
+  /** Writes the line of a tile of leaf hashes (level 0), and returns its events. */
   private List<LoggedRecord> writeTile(long block, int width) throws IOException {
     List<LoggedRecord> events = new ArrayList<>();
     new LogPages(log).read(block * TilePath.WIDTH + 1, width, events::add);

@@ -5,9 +5,9 @@ import io.skep.journal.StoredEvent;
 import java.util.List;
 import java.util.function.Consumer;
 
-/** Reads a number of events that the log is known to have. */
+/** Reads a range of events from the log, page by page, and fails if any of them is missing. */
 record LogPages(EventLog log) {
-  /** Reads events from disk; throws {@link TreeUnavailableException} if one is missing. */
+  /** Throws {@link TreeUnavailableException} if an event is missing or has been archived. */
   void read(long first, int count, Consumer<LoggedRecord> reader) {
     long next = first;
     while (next < first + count) {

@@ -9,17 +9,17 @@ import java.util.HexFormat;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An event as the tree records it. It is the same on every manager and for every journal.
+ * An event in the canonical form that the Merkle tree hashes, which is the same on every manager
+ * and for every journal backend.
  *
- * @param payload what {@link EventRecord#payload} is the digest of; null if the retention has
+ * @param payload the content whose digest is {@link EventRecord#payload}; null if retention has
  *     removed it
  */
 record LoggedRecord(EventRecord event, byte @Nullable [] payload) {
 
   /**
-   * Reads the payload of the event. The journals write {@link TermOpened} each in a form of its own
-   * and count these events differently, so it is recorded with its term as the number and the
-   * leader's name as the payload.
+   * Converts a stored event. The journal backends serialize and number {@link TermOpened}
+   * differently, so it gets its term as the sequence number and the leader's name as the payload.
    */
   static LoggedRecord of(StoredEvent event) {
     if (event.isEmptied()) {
@@ -48,7 +48,6 @@ record LoggedRecord(EventRecord event, byte @Nullable [] payload) {
         digest);
   }
 
-  /** The hash of the event in the tree. */
   Hash leaf() {
     return Hash.leaf(event.toBytes());
   }

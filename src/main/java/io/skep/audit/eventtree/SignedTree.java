@@ -10,7 +10,7 @@ import io.skep.journal.EventLog;
 import java.util.Base64;
 import java.util.List;
 
-/** The tree at the size of a checkpoint. It does not change any more. */
+/** An immutable, signed snapshot of the event log's Merkle tree, which produces proofs. */
 public final class SignedTree {
   private final long size;
   private final Hash root;
@@ -28,7 +28,7 @@ public final class SignedTree {
     this.log = log;
   }
 
-  /** Returns the tree as it was with fewer events, but not fewer than the archive has. */
+  /** Returns the tree at an earlier size, which must not be below the number of archived events. */
   public SignedTree at(long earlier) {
     return new SignedTree(files.rangeAt(earlier), signer, files, log);
   }
@@ -37,12 +37,11 @@ public final class SignedTree {
     return root;
   }
 
-  /** Returns the public key that signs it. */
   public VerifierKey key() {
     return signer.verifier();
   }
 
-  /** Returns the hashes with which a manager can continue this tree without its events. */
+  /** Returns the hashes that another manager needs to extend this tree without its events. */
   public byte[] edge() {
     return files.edge(size);
   }
@@ -53,11 +52,11 @@ public final class SignedTree {
   }
 
   /**
-   * What a witness must be sent to get its signature: the body of {@code add-checkpoint} in C2SP
-   * {@code tlog-witness}.
+   * Returns the request that asks a witness (a third party) to cosign the checkpoint: the body of
+   * {@code add-checkpoint} in C2SP {@code tlog-witness}.
    *
-   * @param old how many events there were when it signed last, 0 for never
-   * @throws IllegalArgumentException if there are fewer events now
+   * @param old the tree size that the witness last signed; 0 for none
+   * @throws IllegalArgumentException if that size is beyond this tree or within the archive
    */
   public String forWitness(long old) {
     if (old > 0 && old < log.archived()) {
@@ -113,7 +112,7 @@ public final class SignedTree {
     return lines.toString();
   }
 
-  /** All events of the tree after the archive, as a file that can be verified on its own. */
+  /** Returns an export of all unarchived events, as a file that can be verified on its own. */
   public Export export() {
     return new Export(new Checkpoint(signer.verifier().name(), size, root), signer, files, log);
   }

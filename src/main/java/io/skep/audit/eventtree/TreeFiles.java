@@ -28,31 +28,32 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The hashes of the tree on disk: one file for each level of tiles, to which hashes are only added.
+ * Stores the hashes of the event log's Merkle tree in one append-only file per tile level. A tile
+ * is 256 hashes, and level n holds the hashes at tree height 8n. One thread may append; any may
+ * read.
  *
- * <p>The file {@code frontier} says up to which size they are on the disk for certain. After a
- * crash the tree continues from there, and whatever follows in the other files is overwritten. One
- * thread may add; any may read.
+ * <p>The file {@code frontier} records the tree size up to which the hashes are synced. After a
+ * crash the tree resumes at that size, and overwrites anything beyond it in the level files.
  *
- * <p>Once events have moved to an archive, each level begins with the tile in which the first event
- * after them is. That is enough for the root, and for proofs about later events.
+ * <p>Once events have moved to the archive, each level's file starts with the tile that covers the
+ * first unarchived event. That suffices for the root, and for proofs about later events.
  */
 final class TreeFiles implements SubtreeHashes {
   private static final Logger LOG = LoggerFactory.getLogger(TreeFiles.class);
   private static final String FRONTIER = "frontier";
   private static final String FORMAT = "skep-tree/1";
 
-  /** The format of a tree with a start. */
+  /** The format of a tree whose first leaves are archived. */
   private static final String SHORTENED = "skep-tree/2";
 
-  /** How many leaves may be hashed again after a crash. */
+  /** How many leaves may be appended between syncs, and so be hashed again after a crash. */
   private static final long UNSAVED = 1 << 14;
 
   private final Path folder;
   private volatile CompactRange range;
   private long saved;
 
-  /** How many leaves are in the archive; whole tiles. */
+  /** The number of archived leaves, a multiple of the tile width. */
   private volatile long start;
 
   private TreeFiles(Path folder, long start, CompactRange range) {
@@ -62,7 +63,7 @@ final class TreeFiles implements SubtreeHashes {
     this.saved = range.size();
   }
 
-  /** Opens the tree in this directory. If it is missing or damaged, a new one is begun. */
+  /** Opens the tree in a directory. Starts an empty tree if it is missing or damaged. */
   static TreeFiles open(Path folder) throws IOException {
     Files.createDirectories(folder);
     Path frontier = folder.resolve(FRONTIER);
@@ -92,7 +93,7 @@ final class TreeFiles implements SubtreeHashes {
             lines.stream().skip(head).map(Hash::parse).toList()));
   }
 
-  /** Compares the end of each file with the frontier. */
+  /** Throws unless the level files yield the subtree hashes that the frontier file lists. */
   private void check() {
     if (!rangeAt(range.size()).peaks().equals(range.peaks())) {
       throw new IllegalArgumentException(
@@ -100,7 +101,7 @@ final class TreeFiles implements SubtreeHashes {
     }
   }
 
-  /** The tree as it was at a size, which is not below the start. */
+  /** Returns the tree as it was at a size, which must include all archived leaves. */
   CompactRange rangeAt(long size) {
     List<Hash> peaks = new ArrayList<>();
     for (long done = 0; done < size; ) {
@@ -115,7 +116,7 @@ final class TreeFiles implements SubtreeHashes {
     return start;
   }
 
-  /** The incomplete tiles of all levels at a size, the lowest first, for {@link #restartAt}. */
+  /** Returns the partial tiles of all levels at a size, lowest first, for {@link #restartAt}. */
   byte[] edge(long size) {
     ByteArrayOutputStream edge = new ByteArrayOutputStream();
     for (int level = 0; count(size, level) > 0; level++) {
@@ -125,9 +126,9 @@ final class TreeFiles implements SubtreeHashes {
     return edge.toByteArray();
   }
 
-  /** Drops the hashes that only the leaves up to a size need. The tree must have that size. */
+  /** Drops the hashes that only the first {@code size} leaves need. The tree must have them all. */
   void dropUpTo(long size) throws IOException {
-    // An attempt that could not save the frontier has copied the files already.
+    // Skipped on a retry whose first attempt copied the files but failed to save the frontier.
     for (int level = 0; start < size && count(range.size(), level) > 0; level++) {
       try (FileChannel in = FileChannel.open(file(level));
           OutputStream out = Files.newOutputStream(file(level, size))) {
@@ -138,7 +139,7 @@ final class TreeFiles implements SubtreeHashes {
     begin(size, range.size());
   }
 
-  /** Replaces a tree that ends before a size by one with just that size. */
+  /** Replaces a shorter tree with one of this size, given the result of {@link #edge}. */
   void restartAt(long size, byte[] edge) throws IOException {
     int at = 0;
     for (int level = 0; count(size, level) > 0; level++) {
@@ -149,7 +150,7 @@ final class TreeFiles implements SubtreeHashes {
     begin(size, size);
   }
 
-  /** Changes to the files of another start, and deletes all others once that is saved. */
+  /** Switches to the level files for a new archive boundary, saves, and deletes the old files. */
   private void begin(long next, long size) throws IOException {
     synchronized (this) {
       start = next;
@@ -170,17 +171,17 @@ final class TreeFiles implements SubtreeHashes {
     return count(size, level) / TilePath.WIDTH * TilePath.WIDTH;
   }
 
-  /** Whether a tile is not before the start. */
+  /** Whether a tile is still stored, and has not been dropped with the archived leaves. */
   boolean has(int level, TilePath tile) {
     return tile.index() * TilePath.WIDTH >= firstOfTile(start, level);
   }
 
-  /** The tree without its inner hashes. It does not change any more. */
+  /** Returns the current size and subtree roots. Later appends do not change the result. */
   CompactRange range() {
     return range;
   }
 
-  /** Adds leaves. If this fails, nothing is added, and it can be repeated. */
+  /** Appends leaves. On failure nothing is added, and the call can be retried. */
   void append(List<Hash> leaves) throws IOException {
     CompactRange next = range.copy();
     Map<Integer, ByteArrayOutputStream> added = new TreeMap<>();
@@ -215,7 +216,7 @@ final class TreeFiles implements SubtreeHashes {
     }
   }
 
-  /** Makes sure that all of the tree survives a crash. */
+  /** Syncs the tree to disk, so that all of it survives a crash. */
   void save() throws IOException {
     if (range.size() > saved) {
       save(range);
@@ -252,7 +253,7 @@ final class TreeFiles implements SubtreeHashes {
   }
 
   /**
-   * The hashes of a tile, which must be complete to this width.
+   * Returns the hashes of a tile, which the tree must have up to the tile's width.
    *
    * @throws UncheckedIOException if they cannot be read
    */

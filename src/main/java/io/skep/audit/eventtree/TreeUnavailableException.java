@@ -2,7 +2,7 @@ package io.skep.audit.eventtree;
 
 import java.io.Serial;
 
-/** The tree does not have all events. The message says why, for the client. */
+/** The Merkle tree over the log lacks events or hashes. The message is meant for the client. */
 public final class TreeUnavailableException extends RuntimeException {
   @Serial private static final long serialVersionUID = 1;
 
@@ -10,7 +10,7 @@ public final class TreeUnavailableException extends RuntimeException {
     super(message);
   }
 
-  /** Returns the error of a reader that the archive has overtaken. */
+  /** Returns the error for events that were moved to the archive while they were being read. */
   static TreeUnavailableException archived(long index) {
     return new TreeUnavailableException(
         "the events up to " + index + " have just moved to the archive");

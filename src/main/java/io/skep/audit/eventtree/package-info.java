@@ -1,6 +1,4 @@
-/**
- * Builds the tree over the log of this manager, keeps it on disk, and exports it with the events.
- */
+/** Builds, stores and exports the Merkle tree over this manager's event log. */
 @NullMarked
 package io.skep.audit.eventtree;
 

@@ -2,7 +2,7 @@ package io.skep.audit.history;
 
 import io.skep.entity.access.AccessEvent;
 
-/** Describes the events of the policy for users. */
+/** Formats the details of access control events for users. */
 final class AccessSummary {
   private AccessSummary() {}
 

@@ -3,7 +3,7 @@ package io.skep.audit.history;
 import java.util.List;
 import java.util.stream.Collectors;
 
-/** Several objects have a name, or ids that begin alike. The message is for the client. */
+/** A name or id prefix matches several objects. The message is meant for the client. */
 public final class AmbiguousNameException extends RuntimeException {
   private static final long serialVersionUID = 1L;
   private static final int SHOWN = 5;

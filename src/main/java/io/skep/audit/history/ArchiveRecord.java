@@ -26,20 +26,21 @@ import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the log has recorded when history moved to the archive.
+ * The snapshot of the swarm's state that is written to the event log when old events move to the
+ * archive. It is stored as a series of events of one entity, named after the last archived index.
  *
- * @param events the parts of the state, and then the event of {@code archived}
+ * @param events the chunks of the snapshot, followed by the event {@code archived}
  */
 public record ArchiveRecord(HistoryArchived archived, List<StoredEvent> events) {
-  /** The bytes of the state in one event, which must fit into a Raft entry. */
+  /** The snapshot bytes per event, limited so that the event fits into a Raft entry. */
   private static final int PART_BYTES = 192 << 10;
 
-  /** Returns the entity that has the record of the events up to an index. */
+  /** Returns the persistence id of the record for the events up to an index. */
   public static String entity(long index) {
     return EntityKind.HISTORY.persistenceId(Long.toString(index));
   }
 
-  /** Reads the record of the events up to an index; throws like {@link #among}. */
+  /** Reads the record for the events up to an index. Throws like {@link #among}. */
   public static ArchiveRecord in(EventLog log, long index) {
     return among(log.readEntity(entity(index)), index);
   }
@@ -47,7 +48,8 @@ public record ArchiveRecord(HistoryArchived archived, List<StoredEvent> events) 
   /**
    * Finds the last complete record among the events of its entity.
    *
-   * @throws JournalUnavailableException if there is none, as when the archive has moved on
+   * @throws JournalUnavailableException if there is none, for example because more events have been
+   *     archived since
    */
   public static ArchiveRecord among(List<StoredEvent> events, long index) {
     for (int last = events.size() - 1; last >= 0; last--) {
@@ -61,7 +63,7 @@ public record ArchiveRecord(HistoryArchived archived, List<StoredEvent> events) 
         "the log has no record of the state after event " + index + ", where its archive ends");
   }
 
-  /** Returns the events that record a state, without the {@link HistoryArchived} that ends them. */
+  /** Splits a snapshot into events, not including the final {@link HistoryArchived}. */
   public static List<StateRecorded> parts(ArchivedState state) throws IOException {
     byte[] bytes = ViewFormat.packed(state);
     List<StateRecorded> parts = new ArrayList<>();
@@ -72,14 +74,14 @@ public record ArchiveRecord(HistoryArchived archived, List<StoredEvent> events) 
     return parts;
   }
 
-  /** Returns the content of the events, with which the record can be written again. */
+  /** Returns the payloads of the events, with which the record can be written again. */
   public List<HistoryEvent> content() {
     return events.stream()
         .map(each -> (HistoryEvent) LoggedEvents.of(each).recorded().event())
         .toList();
   }
 
-  /** Puts the state together, which takes time in proportion to the swarm's size. */
+  /** Reassembles the snapshot, which takes time proportional to the swarm's size. */
   public ArchivedState state() {
     ByteArrayOutputStream bytes = new ByteArrayOutputStream();
     for (HistoryEvent each : content()) {
@@ -95,9 +97,7 @@ public record ArchiveRecord(HistoryArchived archived, List<StoredEvent> events) 
     }
   }
 
-  /**
-   * Returns the event that stands in for all archived ones. It reads the state when first asked.
-   */
+  /** Returns a placeholder for all archived events, which loads the snapshot lazily. */
   public LoggedEvent standIn() {
     Meta meta = LoggedEvents.of(events.getLast()).recorded().meta();
     AtomicReference<@Nullable ArchivedState> read = new AtomicReference<>();

@@ -26,35 +26,31 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Finds the causes of an object's present state: the chain of events from its last one back to a
- * command.
- */
+/** Explains an object's state by tracing the causes of its last event back to a command. */
 public final class CauseChain {
   /**
-   * How many tasks in a row that replaced another one are followed. A task that fails every few
-   * seconds has thousands before it, all for the same revision of the service.
+   * How many consecutive task replacements are followed. A crash-looping task has thousands of
+   * predecessors, all for the same revision of the service.
    */
   static final int MOST_REPLACED = 100;
 
-  /** Real chains are much shorter; a longer one means that the log is broken. */
+  /** A safeguard: real chains are much shorter, so a longer one means that the log is corrupt. */
   private static final int LONGEST = 1000;
 
-  /** Enough for a move between two nodes, with its errors. */
+  /** Enough to cover a volume's move between two nodes, including errors. */
   private static final int VOLUME_STEPS = 20;
 
   private final EventHistory eventHistory;
 
-  /** Creates it for this history. */
   public CauseChain(EventHistory eventHistory) {
     this.eventHistory = eventHistory;
   }
 
   /**
-   * Returns the chain of events for the object with a name.
+   * Returns the chain of causes for a named object.
    *
-   * @param kind that of an object, container, swarm, refusal, event, or any
-   * @param name whatever {@link ObjectNames} takes; of an event, its index
+   * @param kind an object kind, "container", "swarm", "refusal", "event" or "any"
+   * @param name any form that {@link ObjectNames} accepts; for an event, its index
    * @return empty if there is no such object, or if the name is ambiguous
    */
   public List<LoggedEvent> chain(SwarmView view, String kind, String name) {
@@ -68,7 +64,7 @@ public final class CauseChain {
     }
   }
 
-  /** Returns the kinds of objects with names that a word stands for. */
+  /** Returns the object kinds that a user's word, such as "container" or "any", stands for. */
   public static List<EntityKind> kinds(String word) {
     String kind =
         switch (word) {
@@ -82,9 +78,9 @@ public final class CauseChain {
   }
 
   /**
-   * Returns the chain of events for an object, starting with its last one and ending with a
-   * command. That of a task has the revision of the service for which it exists, even if it is
-   * where it is because a node failed or was drained.
+   * Returns the chain of causes for an object, from its last event back to a command. A task's
+   * chain always includes the service revision that it runs, even if the task was created because a
+   * node failed or was drained.
    */
   public List<LoggedEvent> chain(SwarmView view, NamedObject object) {
     CauseOfEvent causes = new CauseOfEvent(eventHistory, view);
@@ -105,7 +101,7 @@ public final class CauseChain {
         .orElse(List.of());
   }
 
-  /** Returns the last steps of a volume, with the causes of the newest and of the oldest. */
+  /** Returns a volume's latest events, with the causes of the newest and the oldest of them. */
   private List<LoggedEvent> ofVolume(CauseOfEvent causes, NamedObject volume) {
     EntityEvents events = eventHistory.eventsOf(volume.persistenceId());
     List<LoggedEvent> steps =
@@ -120,8 +116,8 @@ public final class CauseChain {
   }
 
   /**
-   * Continues a chain that ends with an update which changed nothing, up to the last real one. For
-   * a task that fails, that is the one which has changed the tasks.
+   * Extends a chain that ends with a no-op service update back to the last real change. If a task
+   * has failed, only changes of the task spec count.
    */
   private List<LoggedEvent> withOrigin(CauseOfEvent causes, List<LoggedEvent> chain) {
     boolean fails =
@@ -139,7 +135,7 @@ public final class CauseChain {
         .orElse(chain);
   }
 
-  /** Returns the chain for the swarm, a refusal, or an event; empty if there is no such thing. */
+  /** Returns the chain for the swarm, a refused command or an event; empty if not found. */
   public List<LoggedEvent> ofUnnamed(SwarmView view, String kind, String name) {
     return last(view, kind, name).map(event -> from(view, event, false)).orElse(List.of());
   }
@@ -150,7 +146,8 @@ public final class CauseChain {
   }
 
   /**
-   * Adds the assignments by which the task, its slot or any slot of the service left data behind.
+   * Adds the assignments that placed the task, its slot's tasks or the service's tasks away from
+   * their local volumes.
    */
   private List<LoggedEvent> withMoves(SwarmView view, List<LoggedEvent> chain, boolean ofService) {
     LoggedEvent last = chain.getFirst();
@@ -171,7 +168,7 @@ public final class CauseChain {
                     : Stream.empty())
             .filter(CauseChain::isMove)
             .toList();
-    // A chain ends with a command, also if a move is older than all else in it.
+    // If the oldest move precedes the chain, adds its causes so that a command comes last.
     List<LoggedEvent> behind =
         moves.stream()
             .min(Comparator.comparingLong(LoggedEvent::index))
@@ -185,15 +182,13 @@ public final class CauseChain {
         .toList();
   }
 
-  /** Whether the event places a task away from its data. */
+  /** Whether the event assigns a task to a node that does not have its local volumes. */
   static boolean isMove(LoggedEvent event) {
     return event.recorded().event() instanceof TaskEvent.TaskAssigned assigned
         && assigned.leftBehind() != null;
   }
 
-  /**
-   * Adds the chain of the revision for which the task exists, if no event of the service is there.
-   */
+  /** Adds the causes of the task's service revision, unless the chain has a service event. */
   private static List<LoggedEvent> withRevision(CauseOfEvent causes, List<LoggedEvent> chain) {
     if (chain.stream().anyMatch(event -> event.kind() == EntityKind.SERVICE)) {
       return chain;
@@ -233,7 +228,7 @@ public final class CauseChain {
     return chain;
   }
 
-  /** Returns an equal event that shares its spec with a newer task, as specs may be large. */
+  /** Returns an equal event that reuses a newer task's spec object, to save memory. */
   private static LoggedEvent sharing(LoggedEvent event, TaskCreated newer) {
     if (!(event.recorded().event() instanceof TaskCreated task)) {
       return event;
@@ -274,8 +269,8 @@ public final class CauseChain {
   }
 
   /**
-   * Returns the last event of a task that the service misses. If its update has failed, the event
-   * of the service says more.
+   * Returns the last event of a task that should run but does not. Empty if the service's update
+   * has failed, because the service's own event then explains more.
    */
   private Optional<LoggedEvent> missing(SwarmView view, ServiceId id) {
     return view.service(id)

@@ -37,14 +37,14 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
- * Finds the event that explains another one. Mostly this is the cause that is stored with it. But
- * some events are stored with what they had to wait for, or only say what somebody has observed;
- * the log then knows more.
+ * Finds the event that best explains another event. This is usually the cause stored with the
+ * event. But some events store only what they waited for, or merely report an observation; for
+ * those, a better cause is searched in the log.
  */
 final class CauseOfEvent {
   /**
-   * How soon after a node came back it reports the tasks that ended with it, and how soon a new
-   * leader finds that the one before it is down.
+   * How close two events must be to count as related, such as a node's return and its report of the
+   * tasks that ended, or an election and the old leader being marked down.
    */
   private static final Duration SOON = Duration.ofMinutes(1);
 
@@ -56,18 +56,18 @@ final class CauseOfEvent {
     this.eventHistory = eventHistory;
   }
 
-  /** Returns the explaining event; empty if this one was caused by a command, or by nothing. */
+  /** Returns the cause of an event; empty if the cause is a command, or if there is none. */
   Optional<LoggedEvent> of(LoggedEvent event) {
     return switch (event.recorded().event()) {
       case TaskCreated created when created.replaces() != null ->
           newRevision(event, created).or(() -> stored(event));
-      // It had to wait for another task to stop, but this is not why it exists.
+      // The stored cause is the task that it waited for, so its creation explains it better.
       case TaskDesired(TaskState desired) when desired.isWanted() ->
           first(event).or(() -> stored(event));
       case TaskStatusChanged(TaskStatus status)
           when TaskOutcome.of(status) == TaskOutcome.INTERRUPTED ->
           returnOfNode(event).or(() -> stored(event));
-      // A task is forgotten when newer ones take its place in the history, not because of them.
+      // The stored cause may be a newer task, which only pushed this one out of the task history.
       case TaskRemoved removed ->
           stored(event)
               .filter(cause -> cause.kind() != EntityKind.TASK)
@@ -78,7 +78,7 @@ final class CauseOfEvent {
       case NodeStatusChanged changed when isRestore(event) -> Optional.empty();
       case NodeStatusChanged changed when NodeState.DOWN.is(changed.status().state()) ->
           lastBefore(event, event.persistenceId(), CauseOfEvent::isPresence)
-              .filter(CauseOfEvent::isDown) // Only the message has changed since.
+              .filter(CauseOfEvent::isDown) // was already down
               .or(() -> newLeader(event))
               .or(() -> stored(event));
       default -> stored(event);
@@ -92,7 +92,7 @@ final class CauseOfEvent {
         : deployment(event);
   }
 
-  /** Returns the start of the deployment behind an event, or its failure if it is going back. */
+  /** Returns the start of the deployment that caused an event; in a rollback, its failure. */
   private Optional<LoggedEvent> deployment(LoggedEvent event) {
     return DeploymentCause.of(event.recorded().meta().cause())
         .flatMap(
@@ -107,13 +107,13 @@ final class CauseOfEvent {
   }
 
   /**
-   * Planners name the last event of a node, whatever it was. Returns the last one that matters for
-   * tasks.
+   * For a node event, returns the last event of that node that affects its tasks. The orchestrator
+   * records a node's latest event as the cause, whether it is relevant or not.
    */
   private LoggedEvent decisive(LoggedEvent event) {
     if (event.recorded().event() instanceof NodeUpdated updated
         && (isRestore(event) || !Availability.DRAIN.is(updated.spec().availability()))) {
-      // The role and the labels of a node that is down make no difference to its tasks.
+      // If the node is down, the outage is the cause, and not a change of its role or labels.
       return lastBefore(event, event.persistenceId(), CauseOfEvent::isPresence)
           .filter(CauseOfEvent::isDown)
           .orElse(event);
@@ -145,7 +145,7 @@ final class CauseOfEvent {
     };
   }
 
-  /** Whether the event says that a node came or went. */
+  /** Whether the event reports that a node joined or changed its status. */
   private static boolean isPresence(LoggedEvent event) {
     Object body = event.recorded().event();
     return body instanceof NodeStatusChanged || body instanceof NodeJoined;
@@ -156,14 +156,13 @@ final class CauseOfEvent {
         && NodeState.DOWN.is(changed.status().state());
   }
 
-  /** Returns the first event of the same object. */
   Optional<LoggedEvent> first(LoggedEvent event) {
     return eventHistory.of(event.persistenceId()).findFirst();
   }
 
   /**
-   * Returns the revision of a task whose predecessor failed and had another spec. The failure is
-   * why the task exists, but the revision is why it is not the same again.
+   * If a task replaces a failed task that had another spec, returns the event of the new revision.
+   * The failure explains why the task exists, but only the revision explains why it differs.
    */
   private Optional<LoggedEvent> newRevision(LoggedEvent event, TaskCreated created) {
     return stored(event)
@@ -178,7 +177,7 @@ final class CauseOfEvent {
         .filter(revision -> revision.index() < event.index());
   }
 
-  /** Returns the last such event of an object before another event. */
+  /** Returns an entity's last matching event before the given event. */
   private Optional<LoggedEvent> lastBefore(
       LoggedEvent event, String persistenceId, Predicate<LoggedEvent> wanted) {
     return eventHistory
@@ -191,7 +190,7 @@ final class CauseOfEvent {
     return after.recorded().meta().time().minus(SOON).isBefore(event.recorded().meta().time());
   }
 
-  /** Returns the return of the task's node, if the task ended while it was away. */
+  /** Returns the status change of the task's node, if it came shortly before the task's event. */
   private Optional<LoggedEvent> returnOfNode(LoggedEvent event) {
     return eventHistory
         .of(event.persistenceId())
@@ -213,7 +212,7 @@ final class CauseOfEvent {
         : Optional.empty();
   }
 
-  /** Returns the election of another leader, if the node that is down led until then. */
+  /** Returns the election of a new leader, if the node that is down was the leader until then. */
   private Optional<LoggedEvent> newLeader(LoggedEvent down) {
     List<LoggedEvent> terms =
         eventHistory
@@ -233,8 +232,8 @@ final class CauseOfEvent {
   }
 
   /**
-   * Returns what made a node what it is: the last change of its status or role, that of its
-   * conditions if it has any, and that of its availability if it takes no new tasks.
+   * Returns the events that explain a node's state: the last change of its status or role, of its
+   * conditions (health problems) if it has any, and of its availability if it is not active.
    */
   List<LoggedEvent> ofNode(NodeId id, Node node) {
     String persistenceId = EntityKind.NODE.persistenceId(id.value());
@@ -255,7 +254,7 @@ final class CauseOfEvent {
         newRole = role != null && node.isReady() ? event : null;
         role = updated.spec().role();
       }
-      // A node reconnects for its new role, which is no outage.
+      // A node reconnects after a role change, and that must not count as an outage.
       if (isPresence(event)) {
         presence = event;
         newRole = newRole != null && isSoon(newRole, event) && !isDown(event) ? newRole : null;
@@ -276,7 +275,7 @@ final class CauseOfEvent {
     if (!node.isActive() && availability != null) {
       decisive.add(availability);
     }
-    // An outage that is over is not why the node is sick or drained.
+    // A past outage does not explain why a ready node is unhealthy or drained.
     if (decisive.isEmpty() || !node.isReady()) {
       Optional.ofNullable(newRole == null ? presence : newRole).ifPresent(decisive::add);
     }
@@ -284,8 +283,8 @@ final class CauseOfEvent {
   }
 
   /**
-   * Returns the change of the service that brought the spec of a new task; empty for events of
-   * other kinds, and if the retention has removed it.
+   * For a task's creation, returns the service change that introduced its spec. Empty for other
+   * events, or if retention has removed that change.
    */
   Optional<LoggedEvent> revisionOf(LoggedEvent event) {
     if (!(event.recorded().event() instanceof TaskCreated task)) {

@@ -28,28 +28,25 @@ import java.util.function.LongFunction;
 import java.util.stream.Collectors;
 
 /**
- * Explains the state of an object to a user: the state and its causes. Omits events that are part
- * of the normal course.
+ * Explains an object's state to a user, as in {@code skep why}. Omits routine task events.
  *
- * @param subject the object
- * @param state its present state; may be empty
+ * @param subject the object's display name
+ * @param state its current state; may be empty
  * @param reason what is wrong; empty if nothing is
  * @param because the causes, the latest first
  */
 public record CauseReport(String subject, String state, String reason, List<Line> because) {
-  /** An event, as a line of text. */
   public record Line(Instant time, String text) {}
 
-  /** Copies the lists. */
   public CauseReport {
     because = List.copyOf(because);
   }
 
   /**
-   * Creates the report for a chain of events.
+   * Creates the report for a chain of causes.
    *
    * @param chain the result of {@link CauseChain#chain}; not empty
-   * @param before returns the view before the event with an index
+   * @param before returns the swarm's state before the event with a given index
    */
   public static CauseReport of(
       SwarmView now, List<LoggedEvent> chain, LongFunction<SwarmView> before, Masking masking) {
@@ -85,7 +82,7 @@ public record CauseReport(String subject, String state, String reason, List<Line
         lines(now, chain, "", before, masking));
   }
 
-  /** Returns a view that has the task's node, even if that has been removed since. */
+  /** Returns a view that contains the task's node, even if the node has since been removed. */
   private static SwarmView withNode(SwarmView view, TaskId id, LongFunction<SwarmView> before) {
     Versioned<Task> task = view.task(id).orElseThrow();
     NodeId node = task.value().nodeId();
@@ -106,7 +103,7 @@ public record CauseReport(String subject, String state, String reason, List<Line
         because);
   }
 
-  /** A task that is gone does not run, whatever its node last said. */
+  /** Reports a removed task as "removed" if its last known state was not terminal. */
   private CauseReport ofForgotten(Task task) {
     return new CauseReport(subject, task.state().isTerminal() ? state : "removed", reason, because);
   }
@@ -121,7 +118,7 @@ public record CauseReport(String subject, String state, String reason, List<Line
         .orElseGet(() -> EventSummary.reason(task.status()));
   }
 
-  /** Returns the condition of its node that keeps a task from starting or stopping. */
+  /** Describes the health problem of the task's node that keeps it from starting or stopping. */
   private static Optional<String> sickness(SwarmView view, Task task) {
     boolean usesNetworks = SickNodes.usesNetworks(task.spec(), task.endpoint());
     return Optional.ofNullable(task.nodeId())
@@ -132,7 +129,7 @@ public record CauseReport(String subject, String state, String reason, List<Line
         .map(condition -> condition.summary() + " on its node: " + condition.message());
   }
 
-  /** A task cannot start while its node is not connected. */
+  /** Gives a reason if the task is waiting to start on a node that is not connected. */
   private static Optional<String> silence(SwarmView view, Task task) {
     return Optional.ofNullable(task.nodeId())
         .filter(_ -> task.state() != TaskState.RUNNING && !task.state().isTerminal())
@@ -141,12 +138,7 @@ public record CauseReport(String subject, String state, String reason, List<Line
         .map(_ -> "its node does not answer");
   }
 
-  /**
-   * Creates the report for a chain that answers for a service. It says how many tasks run.
-   *
-   * @param chain the result of {@link CauseChain#chain}; not empty
-   * @param before returns the view before the event with an index
-   */
+  /** Like {@link #of}, but for a service: the report also says how many of its tasks run. */
   public static CauseReport ofService(
       SwarmView now, List<LoggedEvent> chain, LongFunction<SwarmView> before, Masking masking) {
     CauseReport report = of(now, chain, before, masking);
@@ -177,7 +169,7 @@ public record CauseReport(String subject, String state, String reason, List<Line
         : line;
   }
 
-  /** Returns why a node is not ready, and its conditions. This need not be in its last event. */
+  /** Returns the status message of a node that is not ready or is unhealthy; otherwise "". */
   private static String reason(SwarmView now, LoggedEvent last) {
     return now.node(new NodeId(last.id()))
         .map(Versioned::value)
@@ -252,7 +244,7 @@ public record CauseReport(String subject, String state, String reason, List<Line
     return lines;
   }
 
-  /** Returns the indexes of the events for which a service was changed, such as a failed task. */
+  /** Returns the indexes of the events that caused a service change, such as a task's failure. */
   private static Set<Long> causesOfChanges(List<LoggedEvent> chain) {
     return chain.stream()
         .filter(event -> event.kind() == EntityKind.SERVICE)
@@ -260,7 +252,7 @@ public record CauseReport(String subject, String state, String reason, List<Line
         .collect(Collectors.toSet());
   }
 
-  /** Counts the earlier tasks of a series, which may have begun before the horizon. */
+  /** Summarizes earlier task replacements. If history is truncated, the count is a minimum. */
   private static Line more(Instant since, int replaced, boolean mayBeCut) {
     String count =
         replaced > CauseChain.MOST_REPLACED

@@ -12,22 +12,19 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Puts events into the envelope of CloudEvents 1.0, in its JSON format.
+ * Wraps events in the JSON envelope of CloudEvents 1.0.
  *
- * @param source the swarm, such as {@code /skep/swarms/ID}
- * @param branches those of its log, the oldest first. Each has a source of its own, so that
- *     different events never have the same source and id
+ * @param source identifies the swarm, as in {@code /skep/swarms/ID}
+ * @param branches the points at which a restore or a forced new cluster forked the log, oldest
+ *     first. Indexes may be reused after a fork, so each branch gets its own source
  */
 public record CloudEvents(String source, List<Branch> branches) {
-  /** The media type of one event. */
   public static final String EVENT = "application/cloudevents+json";
 
-  /** The media type of a list of events. */
   public static final String BATCH = "application/cloudevents-batch+json";
 
   private static final String SWARMS = "/skep/swarms/";
 
-  /** Returns the envelope for the events of this swarm. */
   public static CloudEvents of(SwarmView view) {
     Versioned<Cluster> cluster = view.cluster();
     return cluster == null
@@ -35,7 +32,7 @@ public record CloudEvents(String source, List<Branch> branches) {
         : new CloudEvents(SWARMS + cluster.value().id(), cluster.value().branches());
   }
 
-  /** Returns a name for the event with this index that no other event of the swarm has. */
+  /** Returns an ID for the event with this index that is unique across all branches. */
   public String uniqueId(long index) {
     return branchOf(index).map(branch -> branch + "-").orElse("") + index;
   }
@@ -47,12 +44,11 @@ public record CloudEvents(String source, List<Branch> branches) {
         .findFirst();
   }
 
-  /** Returns the event with {@link EventJson} as its data. */
+  /** Wraps an event, with its {@link EventJson} form as the data. */
   public ObjectNode wrap(LoggedEvent event) {
     return wrap(event, EventJson.of(event));
   }
 
-  /** Returns the event with these data. */
   public ObjectNode wrap(LoggedEvent event, ObjectNode data) {
     Object body = event.recorded().event();
     ObjectNode json = JsonNodeFactory.instance.objectNode();

@@ -4,7 +4,7 @@ import io.skep.model.spec.node.NodeCondition;
 import java.util.List;
 import java.util.stream.Collectors;
 
-/** Describes a change of a node's conditions for {@link EventSummary}. */
+/** Describes a change of a node's conditions (health problems) for {@link EventSummary}. */
 final class ConditionSummary {
   private ConditionSummary() {}
 
@@ -15,7 +15,6 @@ final class ConditionSummary {
         : conditions.stream().map(NodeCondition::summary).collect(Collectors.joining(", "));
   }
 
-  /** Returns the messages that the node did not have before. */
   static String news(List<NodeCondition> before, List<NodeCondition> after) {
     return after.stream()
         .map(NodeCondition::message)

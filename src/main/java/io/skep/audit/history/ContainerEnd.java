@@ -27,36 +27,37 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Explains who or what has ended or paused the container of a task, from what its agent has seen
- * and from the requests that nodes have recorded.
+ * Explains who or what ended or paused a task's container, by combining the agent's observations
+ * with the API requests that nodes have recorded in the audit log.
  */
 public final class ContainerEnd {
-  /** How long before the end a signal is taken for its cause; a program may survive signals. */
+  /** A signal sent longer than this before the exit is assumed to have been survived. */
   private static final Duration SIGNAL = Duration.ofMinutes(1);
 
-  /** How much later than the end its cause may seem, as clocks differ. */
+  /** How long after the exit a request may appear and still be its cause, due to clock skew. */
   private static final Duration SKEW = Duration.ofSeconds(2);
 
-  /** How far the leader's clock may be behind that of a node. */
   private static final Duration CLOCKS = Duration.ofSeconds(10);
 
-  /** The exit code after SIGKILL, which no other signal leads to. */
+  /** The exit code that only SIGKILL produces. */
   private static final long KILLED = 137;
 
-  /** How many of the latest records of a task are read, and how many are shown. */
+  /** How many of a task's latest request events are read. */
   private static final int READ = 50;
 
   private static final int SHOWN = 4;
 
   /**
-   * A request for a container.
+   * An API request that acted on the container.
    *
-   * @param signal that of a kill; empty for SIGKILL and for other actions
-   * @param written when it got into the log, which is after its response
+   * @param signal the signal of a kill; empty for SIGKILL and for other actions
+   * @param at when the request was made
+   * @param written when it was logged, which is after its response
+   * @param certain whether it is known to have succeeded
    */
   private record Deed(
       String who, String action, String signal, Instant at, Instant written, boolean certain) {
-    /** Whether this may be what the engine has seen. A program survives a reload or a restart. */
+    /** Whether this request may have caused the exit, and was not survived by the program. */
     boolean mayExplain(Ending ending, Instant end, boolean byForce) {
       Integer seen = byForce ? Integer.valueOf(Signals.KILL) : ending.signal();
       int sent = signal.isEmpty() ? Signals.KILL : Signals.number(signal);
@@ -73,11 +74,11 @@ public final class ContainerEnd {
   private ContainerEnd() {}
 
   /**
-   * Adds to a report what is known of the containers of its task and of the one that it replaced,
-   * or of the task of its service that failed last.
+   * Adds lines about the containers of the report's task and its predecessor, or of the service's
+   * most recently failed task.
    *
-   * @param chain the one from which the report was made
-   * @param before returns the view before the event with an index
+   * @param chain the causes from which the report was created
+   * @param before returns the swarm's state before the event with a given index
    */
   public static CauseReport addTo(
       CauseReport report,
@@ -108,7 +109,7 @@ public final class ContainerEnd {
     return new CauseReport(report.subject(), report.state(), report.reason(), lines);
   }
 
-  /** Returns the latest failure of a chain's service since the command with which it ends. */
+  /** Returns the service's newest task that has failed since the chain's oldest event. */
   private static Stream<TaskId> lastFailed(SwarmView now, List<LoggedEvent> chain) {
     return now.tasksOf(new ServiceId(chain.getFirst().id())).stream()
         .filter(id -> now.task(id).orElseThrow().index() > chain.getLast().index())
@@ -127,7 +128,7 @@ public final class ContainerEnd {
                 : Stream.empty());
   }
 
-  /** Returns the view before a task was forgotten. */
+  /** Returns the last view that contained a removed task. */
   private static Optional<SwarmView> lastWith(
       TaskId id, LongFunction<SwarmView> before, Function<String, EntityEvents> events) {
     EntityEvents its = events.apply(EntityKind.TASK.persistenceId(id.value()));
@@ -138,9 +139,9 @@ public final class ContainerEnd {
   }
 
   /**
-   * Returns the latest records about the container of a task, whenever they have arrived.
+   * Returns the latest request events for a task's container, even those that were logged late.
    *
-   * @param events returns those of an entity by its persistence id
+   * @param events returns an entity's events by its persistence id
    */
   private static List<LoggedEvent> records(Function<String, EntityEvents> events, TaskId task) {
     return Stream.of(EntityKind.REQUEST, EntityKind.EXEC)
@@ -155,9 +156,9 @@ public final class ContainerEnd {
   }
 
   /**
-   * Returns lines for {@code skep why}, the latest first; none if the program ended by itself.
+   * Returns lines for {@code skep why}, the latest first; none if the program exited on its own.
    *
-   * @param horizon up to when the retention may have removed records
+   * @param horizon the time up to which retention may have removed request events
    */
   static List<Line> explain(
       DisplayNames names, TaskId id, Task task, List<LoggedEvent> records, Instant horizon) {
@@ -175,7 +176,7 @@ public final class ContainerEnd {
     Ending ending = task.status().ending();
     Instant seen = task.state().isTerminal() ? task.status().timestamp() : null;
     Instant end = ending == null || ending.at() == null ? seen : ending.at();
-    // If the agent or the kernel has ended it, no signal has.
+    // If the agent or the kernel ended the container, no user's signal was the cause.
     boolean isExplained = ending != null && !ending.cameFromOutside();
     List<Deed> telling = telling(deeds, isExplained ? null : end);
     List<Line> lines = new ArrayList<>();
@@ -195,7 +196,7 @@ public final class ContainerEnd {
     return lines.stream().sorted(Comparator.comparing(Line::time).reversed()).toList();
   }
 
-  /** Leaves out the pauses that were ended, and the signals that the program has survived. */
+  /** Drops the pauses that were undone, and the signals that the program survived. */
   private static List<Deed> telling(List<Deed> latestFirst, @Nullable Instant end) {
     List<Deed> telling = new ArrayList<>();
     boolean resumed = false;
@@ -238,7 +239,7 @@ public final class ContainerEnd {
         });
   }
 
-  /** Only a request that the task's own node may have carried out counts. */
+  /** Converts a request event, unless it failed or was served by a node other than the task's. */
   private static Optional<Deed> deed(DisplayNames names, NodeId node, LoggedEvent logged) {
     String who = names.who(logged.recorded().meta().principal());
     Instant written = logged.recorded().meta().time();

@@ -5,7 +5,7 @@ import io.skep.model.spec.BackupLabels;
 import io.skep.model.spec.DataPolicy;
 import java.util.stream.Collectors;
 
-/** Says in a line what a finding or a decision about local volumes means. */
+/** Summarizes, for users, the events about the data in services' local volumes. */
 final class DataSummary {
   private DataSummary() {}
 

@@ -19,11 +19,11 @@ import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** Summarizes the events of deployments. */
+/** Summarizes, for users, the events of deployments (changes of a whole stack). */
 public final class DeploymentSummary {
   private DeploymentSummary() {}
 
-  /** Returns the stack with what its author has said, such as {@code shop, commit 4f2a: "Fix"}. */
+  /** Returns the stack's name with the deployment's notes, such as {@code shop, commit 4f2a}. */
   public static String purpose(DeploymentSpec spec) {
     return spec.stack()
         + notes(spec).stream().map(note -> ", " + note).collect(Collectors.joining());

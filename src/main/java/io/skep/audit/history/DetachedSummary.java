@@ -7,7 +7,7 @@ import io.skep.model.ServiceId;
 import io.skep.state.LoggedEvent;
 import io.skep.state.SwarmView;
 
-/** Summarizes an event whose predecessors are in the archive, and so only from its own content. */
+/** Summarizes an event from its content alone, because its object's earlier events are archived. */
 final class DetachedSummary {
   private DetachedSummary() {}
 

@@ -19,19 +19,16 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Returns the names of objects for users. For an object that is not in the view, this is the start
- * of its id.
- */
+/** Formats object names for users. An object that is not in the view is shown by its short id. */
 public record DisplayNames(SwarmView view) {
   static final int SHORT = 7;
 
-  /** Returns the start of an id, which is long enough to use in commands. */
+  /** Returns a prefix of the id that is long enough to use in commands. */
   public static String brief(String id) {
     return id.substring(0, Math.min(SHORT, id.length()));
   }
 
-  /** Returns the node's hostname, followed by the start of its id if another node has the same. */
+  /** Returns the node's hostname, followed by its short id if the hostname is not unique. */
   public String node(NodeId id) {
     return node(id, name -> hostnames().filter(name::equals).count());
   }
@@ -44,7 +41,7 @@ public record DisplayNames(SwarmView view) {
     return nodesNamed.applyAsLong(name) > 1 ? name + " (" + brief(id.value()) + ")" : name;
   }
 
-  /** As {@link #node(NodeId)}, for many nodes: it reads all hostnames only once. */
+  /** Like {@link #node(NodeId)}, but faster for many nodes, as it counts the hostnames once. */
   public Function<NodeId, String> nodes() {
     Map<String, Long> counts =
         hostnames().collect(Collectors.groupingBy(name -> name, Collectors.counting()));
@@ -73,15 +70,11 @@ public record DisplayNames(SwarmView view) {
     return found.size() == 1 ? Optional.of(found.getFirst()) : Optional.empty();
   }
 
-  /** Returns the name of the service. */
   public String service(ServiceId id) {
     return view.service(id).map(each -> each.value().name()).orElse(brief(id.value()));
   }
 
-  /**
-   * Returns a name such as {@code web.1 (jf7pk0q)}; for a global service, the node replaces the
-   * number.
-   */
+  /** Returns a name such as {@code web.1 (jf7pk0q)}. A global service has the node for the slot. */
   public String task(TaskId id, Task task) {
     return slot(task) + " (" + brief(id.value()) + ")";
   }
@@ -99,7 +92,7 @@ public record DisplayNames(SwarmView view) {
         .named(EntityKind.TASK, slot).stream().findFirst().map(task -> new TaskId(task.id()));
   }
 
-  /** Returns the name of a user, the hostname of a node, or the name of a component. */
+  /** Returns the name of a user, a node or a system component, without UID or forwarding node. */
   public String who(Principal who) {
     String name = who.name().replaceFirst("@[^@.]*$", "");
     return switch (who.kind()) {

@@ -9,11 +9,11 @@ import io.skep.state.SwarmView;
 import java.time.temporal.ChronoUnit;
 import java.util.Optional;
 
-/** What explanations say about drains, which take a while. */
+/** Explains node drains, which may take a while, in reports on the causes of a state. */
 final class DrainCauses {
   private DrainCauses() {}
 
-  /** Returns the update that drained a node, for a later one that may only change its labels. */
+  /** Returns the update that started a drain, given a later update of the still drained node. */
   static LoggedEvent origin(EventHistory history, LoggedEvent update) {
     return history
         .of(update.persistenceId())
@@ -29,7 +29,7 @@ final class DrainCauses {
         && Availability.DRAIN.is(updated.spec().availability());
   }
 
-  /** Returns why a task that is on a drained node has not stopped. */
+  /** Explains why a task on a draining node has not stopped yet; empty for other tasks. */
   static Optional<String> reason(SwarmView view, Task task) {
     return NodeDrain.of(view, task.nodeId())
         .filter(_ -> task.isRunnable())

@@ -12,8 +12,8 @@ import java.util.function.Function;
 import java.util.stream.Stream;
 
 /**
- * The events of one entity by their sequence numbers, so that a reader can begin anywhere. Those
- * that the retention has removed are emptied or missing. May read from disk.
+ * Random access to one entity's events by sequence number. Events that retention has removed are
+ * missing or have no content. May read from disk.
  */
 public interface EntityEvents {
   /** Returns the highest sequence number; 0 if there was no event. */
@@ -22,12 +22,12 @@ public interface EntityEvents {
   /** Returns the events within two inclusive bounds, in order and read lazily. */
   Stream<StoredEvent> between(long from, long to);
 
-  /** Whether some of them are in the archive. The first and the latest are then kept. */
+  /** Whether some events were moved to the archive. The first and the latest remain readable. */
   default boolean isShortened() {
     return false;
   }
 
-  /** Returns the lowest number from which none is in the archive. */
+  /** Returns the lowest sequence number from which no event is missing due to archiving. */
   default long unbrokenFrom() {
     if (!isShortened()) {
       return 1;
@@ -45,7 +45,7 @@ public interface EntityEvents {
     return first;
   }
 
-  /** Returns those from a number on. */
+  /** Returns a view without the events below a sequence number. */
   default EntityEvents since(long lowest) {
     EntityEvents all = this;
     return new EntityEvents() {
@@ -61,18 +61,18 @@ public interface EntityEvents {
     };
   }
 
-  /** Returns the events from a number on, for a reader that mostly stops after a few. */
+  /** Streams the events from a sequence number on, optimized for callers that stop early. */
   default Stream<StoredEvent> from(long number) {
-    // Ranges would cross a long gap slowly.
+    // Reading in batches would be slow across the long gap that archiving leaves.
     return isShortened()
         ? between(number, last())
         : NumberRanges.upwards(number, last()).flatMap(range -> between(range.from(), range.to()));
   }
 
   /**
-   * Goes from a number back to a lower one, for a reader that mostly stops soon.
+   * Streams the events backwards, down to {@code lowest}, optimized for callers that stop early.
    *
-   * @param taken returns what is needed of an event; the events themselves may be too large to keep
+   * @param taken extracts what the caller needs, because whole events may be too large to buffer
    */
   default <T> Stream<T> backFrom(
       long number, long lowest, Function<StoredEvent, Optional<T>> taken) {
@@ -89,7 +89,7 @@ public interface EntityEvents {
                     .stream());
   }
 
-  /** Numbers all events of an entity that are in memory. */
+  /** Wraps the complete in-memory list of an entity's events, numbering them from 1. */
   static EntityEvents of(List<LoggedEvent> all) {
     List<StoredEvent> events = new ArrayList<>();
     for (LoggedEvent event : all) {
@@ -116,7 +116,7 @@ public interface EntityEvents {
     };
   }
 
-  /** Returns the same events, but a check runs before each read and ends it by throwing. */
+  /** Returns a view that runs a check before each read. The check aborts the read by throwing. */
   default EntityEvents checkedBy(Runnable check) {
     EntityEvents all = this;
     return new EntityEvents() {

@@ -15,21 +15,19 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
- * Selects events by object, principal, time, request and outcome. Not thread-safe, and keeps a
- * cache, so each stream needs a filter of its own.
+ * Selects events by object, principal, time, request and outcome. Stateful and not thread-safe, so
+ * each stream needs its own instance.
  */
 public final class EventFilter implements Predicate<LoggedEvent> {
   /**
    * The criteria; an empty field matches all events.
    *
-   * @param service an id or a name; selects its tasks too
+   * @param service an id or a name; also selects the service's tasks
    * @param object the name or id of an object of any kind
-   * @param principal a form such as {@code user:root(0)} or {@code root}; of a node, its id or
-   *     hostname
-   * @param since the first moment
-   * @param until the last moment
-   * @param request the ids of requests, separated by commas: selects what they did, and all that
-   *     followed
+   * @param principal such as {@code user:root(0)} or {@code root}; for a node, its id or hostname
+   * @param since inclusive
+   * @param until inclusive
+   * @param request comma-separated request ids; selects their events and all consequences
    */
   public record Query(
       Optional<String> service,
@@ -40,20 +38,19 @@ public final class EventFilter implements Predicate<LoggedEvent> {
       Optional<String> request,
       Part part) {}
 
-  /** A part of the log. */
+  /** A category of events. */
   public enum Part {
-    /** All events. */
     ALL,
     /**
-     * What users did themselves; not what followed from it, nor what the swarm did. Without the
-     * acknowledgements of subscribers, which change nothing for others.
+     * Events that clients caused directly, without their consequences. Excludes the
+     * acknowledgements of event subscribers, which affect nobody else.
      */
     COMMANDS,
     /** Commands that were refused. */
     REFUSED
   }
 
-  /** How many consequences of a request are remembered, the newest ones; some 10 MB. */
+  /** How many of a request's newest consequences are remembered; they take about 10 MB. */
   private static final int CONSEQUENCES = 100_000;
 
   private final Query query;
@@ -61,7 +58,7 @@ public final class EventFilter implements Predicate<LoggedEvent> {
   private final Optional<ObjectFilter> author;
   private final TreeSet<Long> consequences = new TreeSet<>();
 
-  /** Creates a filter for events that are tested in the order of the log. */
+  /** Creates a filter, which must be given the events in log order. */
   public EventFilter(Query query, EventHistory eventHistory) {
     this.query = query;
     this.objects =
@@ -84,7 +81,6 @@ public final class EventFilter implements Predicate<LoggedEvent> {
         && objects.stream().allMatch(object -> object.test(event));
   }
 
-  /** Whether an event is in this part of the log. */
   public static boolean isIn(Part part, LoggedEvent event) {
     Meta meta = event.recorded().meta();
     return switch (part) {
@@ -98,7 +94,7 @@ public final class EventFilter implements Predicate<LoggedEvent> {
     };
   }
 
-  /** Whether the request caused the event, directly or through others. */
+  /** Whether one of the requests caused the event, directly or through other events. */
   private boolean follows(LoggedEvent event, String request) {
     Cause cause = event.recorded().meta().cause();
     OptionalLong earlier = cause.eventIndex();
@@ -132,7 +128,7 @@ public final class EventFilter implements Predicate<LoggedEvent> {
         || anywhere.equals(wanted)
         || (event.recorded().meta().principal().isTask() && anywhere.startsWith(wanted + "."))
         || user.equals(wanted)
-        // As in grants.
+        // Also accepts the form in which the access policy names local users.
         || (whole.startsWith("user:") && wanted.equals("unix:" + user));
   }
 }

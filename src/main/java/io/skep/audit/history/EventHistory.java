@@ -20,7 +20,6 @@ public final class EventHistory implements StoredEvents {
   private final HistoryReader reader;
   private final Runnable check;
 
-  /** Creates it for this log. */
   public EventHistory(EventLog log) {
     this(log, new HistoryReader(log), () -> {});
   }
@@ -31,12 +30,11 @@ public final class EventHistory implements StoredEvents {
     this.check = check;
   }
 
-  /** Returns the same history, but a check runs before each read and ends it by throwing. */
+  /** Returns a view that runs a check before each read. The check aborts the read by throwing. */
   public EventHistory checkedBy(Runnable other) {
     return new EventHistory(log, reader, other);
   }
 
-  /** Returns the event with this index. */
   public Optional<LoggedEvent> get(long index) {
     check.run();
     return log.get(index).map(LoggedEvents::of);
@@ -49,11 +47,11 @@ public final class EventHistory implements StoredEvents {
   }
 
   /**
-   * Passes some of the events to a consumer, in order, a few at a time. Only these are
-   * deserialized, which takes most of the time.
+   * Passes the selected events of an index range to a consumer, in order. Only the selected events
+   * are deserialized, which is the expensive step.
    *
-   * @param after the index of the last event before them
-   * @param last the index of the last event that may be one of them
+   * @param after exclusive
+   * @param last inclusive
    */
   public void forEach(
       long after, long last, Predicate<StoredEvent> selected, Consumer<LoggedEvent> consumer) {
@@ -75,7 +73,7 @@ public final class EventHistory implements StoredEvents {
     }
   }
 
-  /** Returns the view before the event with this index, restored from the nearest snapshot. */
+  /** Returns the swarm's state before the event with this index, from the nearest snapshot. */
   public SwarmView before(LiveView live, long index) {
     return live.at(index - 1, after -> after(after, Math.clamp(index - 1 - after, 1, PAGE)));
   }
@@ -118,10 +116,7 @@ public final class EventHistory implements StoredEvents {
     return events.between(last, last).findFirst().map(LoggedEvents::of);
   }
 
-  /**
-   * Returns all events of one entity, the oldest first; empty if it never existed. They are read as
-   * the stream is consumed, since together they may not fit into the heap.
-   */
+  /** Returns all events of an entity, oldest first. Reads lazily, as they may not fit the heap. */
   public Stream<LoggedEvent> of(String persistenceId) {
     return log.streamEntity(persistenceId)
         .map(

@@ -38,7 +38,7 @@ public final class EventJson {
 
   private EventJson() {}
 
-  /** Omits the recorded state, which may be large and says nothing to users. */
+  /** Mix-in that omits the state snapshots in retention events, which are large and internal. */
   @JsonIgnoreProperties({"derived", "part"})
   private interface WithoutState {}
 
@@ -70,10 +70,7 @@ public final class EventJson {
     }
   }
 
-  /**
-   * Returns {@code index, time, principal, kind, id, event, cause}, and the content of the event as
-   * {@code data}.
-   */
+  /** Returns the event's metadata as JSON fields, with its content in {@code data}. */
   public static ObjectNode of(LoggedEvent event) {
     Object body = event.recorded().event();
     ObjectNode json = MAPPER.createObjectNode();
@@ -91,7 +88,7 @@ public final class EventJson {
     return json;
   }
 
-  /** Returns a mapper like the one that writes {@code data}, to find out which fields it writes. */
+  /** Returns a copy of the mapper that writes {@code data}, for introspecting the fields. */
   public static ObjectMapper mapper() {
     return MAPPER.copy();
   }
@@ -101,10 +98,7 @@ public final class EventJson {
     return MAPPER.valueToTree(value);
   }
 
-  /**
-   * Returns the same with a summary for users in {@code told}: who did it, to which object, and
-   * what changed.
-   */
+  /** Like {@link #of(LoggedEvent)}, and adds a summary for users in the field {@code told}. */
   public static ObjectNode of(LoggedEvent event, EventSummary eventSummary) {
     ObjectNode json = of(event);
     json.putObject("told")

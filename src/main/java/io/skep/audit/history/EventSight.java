@@ -16,8 +16,8 @@ import java.util.List;
 import java.util.function.Function;
 
 /**
- * Applies a client's {@link Sight} to events and views. Reads from disk unless the sight is whole.
- * Each request needs one of its own.
+ * Filters and redacts events and swarm state by a client's read permissions ({@link Sight}). Reads
+ * from disk unless the client may read everything. Each request needs its own instance.
  */
 public final class EventSight {
   private final Sight sight;
@@ -25,11 +25,7 @@ public final class EventSight {
   private final Function<String, EntityEvents> entities;
   private final EventTopics topics;
 
-  /**
-   * Creates it for one request.
-   *
-   * @param entities returns the events of an entity by its persistence id
-   */
+  /** {@code entities} returns an entity's events by its persistence id. */
   public EventSight(Sight sight, Function<String, EntityEvents> entities) {
     this.sight = sight;
     this.isWhole = sight.isWhole();
@@ -41,33 +37,32 @@ public final class EventSight {
     return sight;
   }
 
-  /** Whether the client may see the event, in the form that {@link #shown} returns. */
+  /** Whether the client may see the event, once it is {@linkplain #shown redacted}. */
   public synchronized boolean sees(LoggedEvent event) {
     return isWhole || sight.sees(topics.of(event));
   }
 
-  /** Whether the client may also see what the object was before the event. */
+  /** Whether the client may see the event, and also its object as it was before the event. */
   public synchronized boolean seesWholly(LoggedEvent event) {
     return isWhole || (sees(event) && sight.sees(topics.before(event)));
   }
 
-  /** Whether the client may see what happened to the containers of a service at this time. */
+  /** Whether the client may see what happened to a service's containers at the given time. */
   public synchronized boolean seesService(String id, Instant time) {
     return isWhole || sight.sees(topics.ofService(id, time));
   }
 
-  /** Whether the client may see any event of this entity. */
   public boolean hasSeen(String persistenceId) {
     return isWhole
         || entities.apply(persistenceId).from(1).map(LoggedEvents::of).anyMatch(this::sees);
   }
 
-  /** Returns those of the events that the client may see, as it may see them. */
+  /** Returns the events that the client may see, redacted. */
   public List<LoggedEvent> only(List<LoggedEvent> events) {
     return isWhole ? events : events.stream().filter(this::sees).map(this::shown).toList();
   }
 
-  /** Returns an event without a spec in it that was another team's. */
+  /** Removes the previous spec from a rollback event if the client may not read that spec. */
   public LoggedEvent shown(LoggedEvent event) {
     if (!(event.recorded().event() instanceof ServiceRolledBack back)
         || back.previousSpec() == null
@@ -86,16 +81,17 @@ public final class EventSight {
     return event.with(new Recorded<>(event.recorded().meta(), without));
   }
 
-  /** Returns a view with only what the client may read. No event may be applied to it. */
+  /** Returns a view with only what the client may read. Events must not be applied to it. */
   public SwarmView view(SwarmView all) {
     return ReadableViews.of(all, sight);
   }
 
   /**
-   * Returns the view with which to describe an event that the client sees. If the event has brought
-   * a service into its sight, the description then has only the service's new labels.
+   * Returns the state against which to describe a visible event. If the event made a service
+   * visible to the client, the old spec is hidden, so that the description lists only the new
+   * labels.
    *
-   * @param before the whole view before the event
+   * @param before the unfiltered state before the event
    */
   public SwarmView before(SwarmView before, LoggedEvent event) {
     if (isWhole || event.kind() != EntityKind.SERVICE || seesWholly(event)) {

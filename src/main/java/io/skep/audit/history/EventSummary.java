@@ -60,20 +60,20 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A summary of an event for users, with names instead of ids.
+ * A one-line summary of an event for users, with names instead of ids.
  *
- * @param by who caused it
+ * @param by who caused the event
  * @param subject the object, such as {@code node m1}
- * @param deed the action, such as {@code updated}; empty if the object changed by itself
+ * @param deed such as {@code updated}; empty if the object changed on its own
  * @param detail the change, such as {@code ready -> down (silent for 3.1 s)}; may be empty
- * @param differences the changes of a spec that {@code detail} names, with their whole values
+ * @param differences the spec changes that {@code detail} lists, with their complete values
  */
 public record EventSummary(
     String by, String subject, String deed, String detail, List<Difference> differences) {
   private static final String SERVICE = "service ";
   private static final String REFUSED = "refused";
 
-  /** Keeps the text of users on one line. */
+  /** Escapes control characters, so that user-supplied text stays on one line. */
   public EventSummary {
     by = PlainText.line(by);
     subject = PlainText.line(subject);
@@ -86,16 +86,11 @@ public record EventSummary(
     this(by, subject, deed, detail, List.of());
   }
 
-  /**
-   * Summarizes an event, with credentials masked.
-   *
-   * @param before the view before the event
-   */
+  /** Summarizes an event, given the swarm's state before it. Masks credentials. */
   public static EventSummary of(SwarmView before, LoggedEvent logged) {
     return of(before, logged, Masking.ON);
   }
 
-  /** The same, with credentials masked or not. */
   public static EventSummary of(SwarmView before, LoggedEvent logged, Masking masking) {
     EventSummary summary = of(before, logged, Differences.in(masking, before));
     String detail = summary.differences.isEmpty() ? masking.text(summary.detail) : summary.detail;
@@ -189,7 +184,7 @@ public record EventSummary(
         : listing(by, subject, "updated", specs.between(old.value().spec(), spec), "");
   }
 
-  /** Why a component has changed a service of its own accord; empty for users and consequences. */
+  /** Returns why automation changed a service; "" if a user, deployment or event caused it. */
   private static String motive(Meta meta) {
     return meta.principal().kind().equals("system")
             && meta.cause().requestId().isPresent()
@@ -207,10 +202,7 @@ public record EventSummary(
     return deed.isEmpty() ? subject + "  " + detail : by + " " + deed + " " + name + afterDeed();
   }
 
-  /**
-   * Returns action and change, for tables that have {@code by} and {@code subject} in other
-   * columns.
-   */
+  /** Returns the action and the detail, for tables with separate actor and subject columns. */
   public String what() {
     return deed.isEmpty() ? detail : deed + afterDeed();
   }
@@ -219,10 +211,7 @@ public record EventSummary(
     return detail.isEmpty() ? "" : (detail.startsWith("on ") ? " " : ": ") + detail;
   }
 
-  /**
-   * Returns the action from the type of the event, such as {@code removed} for {@code
-   * SecretRemoved}.
-   */
+  /** Derives the action from the event's type: {@code removed} for {@code SecretRemoved}. */
   static String deed(LoggedEvent logged) {
     String words =
         logged
@@ -298,7 +287,7 @@ public record EventSummary(
       @Nullable NodeDescription old,
       NodeDescription now,
       Differences specs) {
-    // Certificates and keys say nothing to people.
+    // Omits certificates and keys, which are meaningless to readers.
     List<Difference> shown =
         old == null
             ? List.of()

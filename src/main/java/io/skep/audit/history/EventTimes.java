@@ -5,15 +5,15 @@ import java.time.Instant;
 import java.util.List;
 import java.util.function.LongFunction;
 
-/** Finds moments in the log without reading all of it. */
+/** Maps a time to a log index by binary search. */
 public final class EventTimes {
   private EventTimes() {}
 
   /**
-   * Returns the index of the last event up to a time, by bisection, as times grow with the index.
-   * Where a clock was set back, this is one of the events around that moment.
+   * Returns the index of the last event at or before a time. If a clock was set back around that
+   * time, the result is one of the events near it.
    *
-   * @param history returns the next event or events after an index; none if there are no more
+   * @param history returns one or more events after an index; none at the end of the log
    * @param last the index of the last event
    * @return 0 if all events are later
    */

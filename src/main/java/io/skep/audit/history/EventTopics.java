@@ -21,7 +21,10 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
 
-/** Tells what events are about. Reads from disk; not thread-safe. */
+/**
+ * Determines an event's {@link Topic}: the object kind, labels and owner that decide which clients
+ * may see it. Reads from disk; not thread-safe.
+ */
 final class EventTopics {
   private static final int REMEMBERED = 100_000;
 
@@ -36,20 +39,20 @@ final class EventTopics {
     this.labels = new PastLabels(entities);
   }
 
-  /** Returns the topic of an event, by the labels right after it. */
+  /** Returns an event's topic, based on its object's labels right after the event. */
   Topic of(LoggedEvent event) {
     return PastLabels.givenBy(event.recorded().event())
         .map(given -> Topic.of(kind(event), given))
         .orElseGet(() -> at(event, event.index()));
   }
 
-  /** Returns the topic by the labels right before the event; for a new object, by its first. */
+  /** Like {@link #of}, but with the labels before the event, unless the object is new. */
   Topic before(LoggedEvent event) {
     Topic earlier = at(event, event.index() - 1);
     return earlier.labels() == null ? of(event) : earlier;
   }
 
-  /** Returns a service as it was at a time. */
+  /** Returns the topic of a service, based on its labels at the given time. */
   Topic ofService(String id, Instant time) {
     return Topic.of(
         Kind.SERVICE, labels.at(EntityKind.SERVICE.persistenceId(id), time).orElse(null));
@@ -90,7 +93,7 @@ final class EventTopics {
         .orElse(Topic.ANYTHING);
   }
 
-  /** These name the networks or plain containers of anybody. */
+  /** Whether the event may mention any client's networks or standalone containers. */
   private static boolean namesOtherObjects(Object event) {
     return event instanceof NodeEvent.NetworksRepaired
         || event instanceof NetworkEvent.ContainerAttached
@@ -125,7 +128,7 @@ final class EventTopics {
         Kind.SERVICE, labels.at(EntityKind.SERVICE.persistenceId(id), index).orElse(null));
   }
 
-  /** Returns the id of a task's service; empty if the retention has removed that knowledge. */
+  /** Returns the id of a task's service; empty if retention has removed the task's creation. */
   private String serviceOf(LoggedEvent event) {
     if (serviceOfTask.size() > REMEMBERED) {
       serviceOfTask.clear();
@@ -151,7 +154,7 @@ final class EventTopics {
         : Optional.empty();
   }
 
-  /** All steps of an approval are the affair of the one who asked for it. */
+  /** All events of an approval belong to the client that requested it. */
   private Topic ofPolicy(Object event) {
     return switch (event) {
       case AccessEvent.ApprovalRequested asked -> Topic.ownedBy(asked.subject());

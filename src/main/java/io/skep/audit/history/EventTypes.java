@@ -8,18 +8,9 @@ import java.util.Collection;
 import java.util.Set;
 import java.util.function.Predicate;
 
-/**
- * Selects events by type.
- *
- * @param wanted kinds of objects, such as {@code node}, or names of events, such as {@code
- *     service-created}; empty selects all
- */
+/** Selects events by kind ({@code node}) or name ({@code service-created}); all if empty. */
 public record EventTypes(Set<String> wanted) implements Predicate<LoggedEvent> {
-  /**
-   * Checks the types.
-   *
-   * @throws IllegalArgumentException if there is no such type
-   */
+  /** Throws {@link IllegalArgumentException} for an unknown type. */
   public EventTypes {
     wanted = Set.copyOf(wanted);
     for (String type : wanted) {
@@ -31,7 +22,6 @@ public record EventTypes(Set<String> wanted) implements Predicate<LoggedEvent> {
     }
   }
 
-  /** Creates it from a list, in which a type may be repeated. */
   public static EventTypes of(Collection<String> types) {
     return new EventTypes(Set.copyOf(types));
   }

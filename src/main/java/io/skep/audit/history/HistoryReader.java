@@ -14,42 +14,36 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Converts stored events to those that the view is computed from.
+ * Converts stored events to the form from which the swarm's state is computed. Thread-safe.
  *
- * <p>Where the retention has removed the content of events, the view lacks some parts. They were
- * recorded before, and are added to the event at the horizon, so that the view is exact from there
- * on. In the same way, the stand-in for archived events gets the state after them. Thread-safe.
+ * <p>Retention removes the content of old events, up to an index called the horizon, and first
+ * records the state that they contributed. This reader attaches that state to the event at the
+ * horizon, so that the computed state is exact from there on. Likewise, it replaces the marker for
+ * archived events with a placeholder that carries the state after them.
  */
 public final class HistoryReader {
   private static final String HORIZONS = EntityKind.HISTORY.persistenceId(HistoryRemoved.ID);
 
-  /**
-   * If there are at least this many events, all cores deserialize them, which takes most of the
-   * time when a long log is read.
-   */
+  /** Batches of this size are deserialized in parallel, as that dominates reading a long log. */
   private static final int MANY = 100;
 
   private final Function<String, List<StoredEvent>> entities;
   private volatile @Nullable HistoryRemoved newest;
 
-  /** Creates it for this log. */
   public HistoryReader(EventLog log) {
     this(log::readEntity);
   }
 
-  /**
-   * Creates it for events that are not in a log.
-   *
-   * @param entities returns the events of one of the retention's entities, in order
-   */
+  /** Reads without a log. {@code entities} returns a retention entity's events, in order. */
   public HistoryReader(Function<String, List<StoredEvent>> entities) {
     this.entities = entities;
   }
 
   /**
-   * Converts events.
+   * Converts a batch of events.
    *
-   * @throws JournalUnavailableException if the horizon cannot be read yet; a later call may succeed
+   * @throws JournalUnavailableException if the retention's record of the horizon cannot be read
+   *     yet; a retry may succeed
    */
   public List<LoggedEvent> read(List<StoredEvent> events) {
     if (events.size() >= MANY) {

@@ -7,18 +7,18 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
 
-/** Finds the revision that a service had before the updates that have not got through. */
+/** Finds a service's last good revision: the newest one before any failed or unfinished updates. */
 public final class LastRolledOut {
   private static final int MOST_LINES = 50;
 
   private LastRolledOut() {}
 
-  /** Returns the newest revision with tasks whose rollout has not failed; may read from disk. */
+  /** Returns the newest revision that was rolled out successfully; may read from disk. */
   public static Optional<Revision> of(ServiceRevisions revisions) {
     return of(revisions, _ -> true);
   }
 
-  /** The same among those whose tasks differ from those of this spec. */
+  /** Like {@link #of}, but skips the revisions with the same task spec as {@code failing}. */
   public static Optional<Revision> otherThan(ServiceRevisions revisions, ServiceSpec failing) {
     return of(revisions, spec -> !RepeatedSpecs.sameTasks(spec, failing));
   }
@@ -31,7 +31,7 @@ public final class LastRolledOut {
             .map(RevisionPage.Line::revision)
             .toList()
             .reversed();
-    // A scaling has no rollout of its own, so its tasks are judged by the revisions around it.
+    // Scaling has no rollout, so revisions with the same task spec are judged as a group.
     for (int newest = 0; newest < recent.size(); ) {
       ServiceSpec spec = recent.get(newest).spec();
       List<Revision> alike =

@@ -8,16 +8,16 @@ import io.skep.model.Principal;
 import io.skep.model.Recorded;
 import io.skep.state.LoggedEvent;
 
-/** Converts stored events to the form that the view uses. */
+/** Deserializes stored events, and supplies a principal and a cause where they are missing. */
 public final class LoggedEvents {
   private static final Principal REMOVED = Principal.system("retention");
 
   private LoggedEvents() {}
 
   /**
-   * Converts an event. One whose content was removed has the retention as principal, as it is
-   * unknown who caused it. Events of the journal itself, such as the start of a term, get the
-   * journal as principal and the election as cause.
+   * Converts an event. If its content was removed, its real principal is unknown and is given as
+   * "retention". The journal's own events, such as the start of a Raft term, get "journal" as the
+   * principal and the election as the cause.
    */
   public static LoggedEvent of(StoredEvent stored) {
     return new LoggedEvent(

@@ -11,7 +11,10 @@ import io.skep.state.Versioned;
 import java.util.Map;
 import java.util.stream.Collectors;
 
-/** Summarizes the events of moves. Each says which node has the copy that counts. */
+/**
+ * Summarizes, for users, the events of a move of local volumes between nodes. The summaries say
+ * which node has the authoritative copy.
+ */
 final class MoveSummary {
   private MoveSummary() {}
 

@@ -21,8 +21,8 @@ import java.util.function.Function;
 import java.util.stream.Stream;
 
 /**
- * Finds the images that no node may remove: those of the last revisions of each service, wherever
- * it runs, and those of tasks and deployments that have not ended. May read from disk. Thread-safe.
+ * Finds the images that no node may prune: those of each service's recent revisions, wherever it
+ * runs, and those of unfinished tasks and deployments. May read from disk. Thread-safe.
  */
 public final class NeededImages {
   private static final int PAGE = 16;
@@ -34,18 +34,18 @@ public final class NeededImages {
 
   private final Function<String, EntityEvents> events;
 
-  /** A service may have had one image for thousands of revisions, which are read only once. */
+  /** Cached, because finding a few distinct images may mean reading thousands of revisions. */
   private final Map<Key, Recent> known = new HashMap<>();
 
-  /** Creates it for a log, which gives the events of an entity by its persistence id. */
+  /** {@code events} returns an entity's events by its persistence id. */
   public NeededImages(Function<String, EntityEvents> events) {
     this.events = events;
   }
 
   /**
-   * Returns the images as specs name them.
+   * Returns the needed images, as they are named in specs.
    *
-   * @param keep how many distinct images of each service count, including its present one
+   * @param keep how many distinct images to keep per service, including its current one
    */
   public synchronized Set<String> in(SwarmView view, int keep) {
     known.keySet().removeIf(key -> view.service(key.service()).isEmpty());
@@ -75,7 +75,7 @@ public final class NeededImages {
     return images;
   }
 
-  /** Two tags with the same digest are one image. */
+  /** Identifies an image by its digest if it has one, because several tags may share a digest. */
   private static String identity(String image) {
     return image.contains("@") ? image.substring(image.indexOf('@')) : ImageName.familiar(image);
   }

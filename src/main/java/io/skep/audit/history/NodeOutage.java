@@ -6,17 +6,17 @@ import io.skep.state.LoggedEvent;
 import java.time.Instant;
 import java.util.Optional;
 
-/** Finds when a node went down, which its state does not keep. */
+/** Finds the time at which a node went down, which only its events record. */
 public final class NodeOutage {
   private static final int MOST_EVENTS = 1_000;
 
   private NodeOutage() {}
 
   /**
-   * Returns when the node was first marked down after it was last ready; empty if it was not, or if
-   * its latest events do not tell. May read from disk.
+   * Returns when the node was first marked down after it was last ready; empty if its recent events
+   * show no such outage. May read from disk.
    *
-   * @param index that of the last event to consider
+   * @param index the log index of the last event to consider
    */
   public static Optional<Instant> since(EntityEvents events, long index) {
     return events

@@ -3,8 +3,8 @@ package io.skep.audit.history;
 import java.util.stream.Stream;
 
 /**
- * Cuts a span of numbers into ranges that double in size. A reader that stops early has then read
- * little in vain, and one that goes on needs few requests.
+ * Splits a span of numbers into batches that double in size, so that a reader that stops early
+ * wastes little, and one that continues needs few reads.
  */
 final class NumberRanges {
   private static final long SMALLEST = 2;

@@ -26,8 +26,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Selects the events of objects with a name or id, and the refused commands for them. Objects that
- * were removed are found too, by the names with which they were created. Not thread-safe.
+ * Selects the events of the objects with a given name or id, and the refused commands that targeted
+ * them. Also matches removed objects, by the names they were created with. Not thread-safe.
  */
 final class ObjectFilter implements Predicate<LoggedEvent> {
   private static final int REMEMBERED = 10_000;
@@ -39,7 +39,7 @@ final class ObjectFilter implements Predicate<LoggedEvent> {
   private final EventHistory eventHistory;
   private final Map<String, Boolean> known = new HashMap<>();
 
-  /** Filters for the hostnames that the name of a task may contain; at most two. */
+  /** Filters for the node names that a task name may contain; at most two entries. */
   private final Map<String, ObjectFilter> nodes = new HashMap<>();
 
   private ObjectFilter(String name, boolean isService, EventHistory eventHistory) {
@@ -51,11 +51,7 @@ final class ObjectFilter implements Predicate<LoggedEvent> {
     this.eventHistory = eventHistory;
   }
 
-  /**
-   * Selects objects of any kind.
-   *
-   * @param name whatever {@link ObjectNames} takes; all objects that have had it are selected
-   */
+  /** Selects all objects that ever had the name, in any form that {@link ObjectNames} accepts. */
   static ObjectFilter of(String name, EventHistory eventHistory) {
     return new ObjectFilter(name, false, eventHistory);
   }
@@ -68,7 +64,7 @@ final class ObjectFilter implements Predicate<LoggedEvent> {
   @Override
   public boolean test(LoggedEvent event) {
     if (!isService && givesName(event)) {
-      known.put(event.persistenceId(), true); // It may have had another one when last asked.
+      known.put(event.persistenceId(), true); // overrides a result cached before a rename
     }
     return event.id().equals(wanted)
         || (!isService && stopsOrStarts(event))
@@ -78,7 +74,10 @@ final class ObjectFilter implements Predicate<LoggedEvent> {
             .isPresent();
   }
 
-  /** Whether it is the start or the step of a take-over, or its undo, of the named container. */
+  /**
+   * Whether the event is a deployment's start or step that stops or restarts the named standalone
+   * container, as when Skep takes over a Compose project or undoes that.
+   */
   private boolean stopsOrStarts(LoggedEvent event) {
     return event.recorded().event() instanceof DeploymentEvent.StepFinished step
         ? step.object().startsWith(ContainerStep.KIND)
@@ -98,7 +97,7 @@ final class ObjectFilter implements Predicate<LoggedEvent> {
             .anyMatch(isStep);
   }
 
-  /** Whether this object has the name. */
+  /** Whether the entity matches the name. The result is cached. */
   boolean isKnown(String persistenceId) {
     if (known.size() > REMEMBERED) {
       known.clear();
@@ -113,7 +112,7 @@ final class ObjectFilter implements Predicate<LoggedEvent> {
             && eventHistory.of(persistenceId).anyMatch(this::givesName));
   }
 
-  /** Whether another event of this object may give it the name. */
+  /** Given an object's first event, whether a later event could give it the name. */
   private boolean isNamedLater(LoggedEvent first) {
     return !isService
         && (first.kind() == EntityKind.NODE
@@ -182,7 +181,7 @@ final class ObjectFilter implements Predicate<LoggedEvent> {
     };
   }
 
-  /** A move belongs to its services, and to its slots, volumes and nodes. */
+  /** Whether a volume move involves the name as a service, slot, volume or node. */
   private boolean concerns(MoveSpec move) {
     Predicate<MoveSpec.Host> isNode =
         host -> host.hostname().equals(wanted) || isId(host.id().value());
@@ -197,7 +196,7 @@ final class ObjectFilter implements Predicate<LoggedEvent> {
                             || isNode.test(move.from()))));
   }
 
-  /** Clients name the object of a command by its name or by its id. */
+  /** Whether a refused command targeted the object, by its name or by its id. */
   private boolean isRefusal(CommandRefused refused) {
     return (!isService || refused.kind().equals("service"))
         && !refused.target().isEmpty()

@@ -15,16 +15,15 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * Finds an object by anything that Skep or Docker print for it, whether it still exists or not: an
- * id or its start, a name, a former hostname, a {@linkplain TaskName name of a task}, or the id of
- * a container.
+ * Resolves an existing or removed object from anything that Skep or Docker print for it: an id or
+ * id prefix, a name, a previous hostname, a {@linkplain TaskName task name}, or a container id.
  *
- * <p>What exists comes before what is gone, and what was removed last before the others. Only a
- * start of an id that is shorter than any printed one comes after all names. An object that exists
- * is found in the view; all else reads from disk. Not thread-safe.
+ * <p>Existing objects take precedence over removed ones, and recently removed over older ones. An
+ * id prefix that is shorter than any printed one ranks after all names. Existing objects are found
+ * in the view; other lookups read from disk. Not thread-safe.
  */
 public final class ObjectNames {
-  /** The kinds of objects that have names, in the order in which they are preferred. */
+  /** The kinds of objects that have names, in order of precedence. */
   public static final List<EntityKind> KINDS =
       List.of(
           EntityKind.SERVICE,
@@ -37,18 +36,18 @@ public final class ObjectNames {
           EntityKind.SUBSCRIPTION,
           EntityKind.DEPLOYMENT);
 
-  /** How many events before the creation of an object are searched for an earlier namesake. */
+  /** How many events before an object's creation are searched for a namesake (same name). */
   private static final int NAMESAKE_DISTANCE = 20_000;
 
   private static final int MOST_NAMESAKES = 5;
 
-  /** How many of the removed nodes are searched for a namesake, the last ones. */
+  /** How many of the most recently removed nodes are searched for namesakes. */
   private static final int NAMESAKE_NODES = 100;
 
   private static final Pattern ID = Pattern.compile("[0-9a-z]{1,25}");
   static final Pattern CONTAINER = Pattern.compile("[0-9a-f]{12,64}");
 
-  /** As in {@code web.1 (jf7pk0q)}. */
+  /** Matches a name followed by an id, as in {@code web.1 (jf7pk0q)}. */
   private static final Pattern WITH_ID = Pattern.compile(".* \\(([0-9a-z]{1,25})\\)");
 
   private final SwarmView view;
@@ -56,16 +55,12 @@ public final class ObjectNames {
   private final PastObjects past;
   private final Predicate<NamedObject> visible;
 
-  /** Creates it for the objects up to a view, which may be a past one. */
+  /** Resolves names as of the given view, which may be a past one. */
   public ObjectNames(StoredEvents log, SwarmView view) {
     this(log, view, object -> true);
   }
 
-  /**
-   * The same for a client that may know only some objects.
-   *
-   * @param visible selects them by their persistence id; the others are as if they never existed
-   */
+  /** Treats the objects whose persistence id fails {@code visible} as nonexistent. */
   public ObjectNames(StoredEvents log, SwarmView view, Predicate<String> visible) {
     this.view = view;
     this.visible = object -> visible.test(object.persistenceId());
@@ -74,10 +69,9 @@ public final class ObjectNames {
   }
 
   /**
-   * Returns the object of one of these kinds, the first being preferred; empty if there never was
-   * one.
+   * Returns the matching object, preferring earlier kinds in the list; empty if none ever existed.
    *
-   * @throws AmbiguousNameException if several fit equally well
+   * @throws AmbiguousNameException if several objects match equally well
    */
   public Optional<NamedObject> find(List<EntityKind> among, String text) {
     Asked asked = Asked.of(among, text);
@@ -116,9 +110,9 @@ public final class ObjectNames {
   }
 
   /**
-   * Returns other objects that had the name of this one before it, the last one first. So that this
-   * is quick in a long log, it finds only a few, and only those that were removed shortly before
-   * the next one was created. A slot has many tasks, so tasks have none.
+   * Returns the objects that previously had this object's name, newest first. To stay fast on a
+   * long log, it finds only a few, and only if each was removed shortly before its successor was
+   * created. Returns none for a task, because all tasks of a slot share a name.
    */
   public List<NamedObject> earlier(NamedObject object) {
     if (object.kind() == EntityKind.TASK || object.name().isEmpty()) {
@@ -156,7 +150,7 @@ public final class ObjectNames {
     return view.removedNodes().after(0).reversed().stream();
   }
 
-  /** Reading the creations of all tasks takes long, so there must have been such a service. */
+  /** Finds a removed task. Scanning all tasks is slow, so it first checks for the service. */
   private Optional<NamedObject> formerTask(TaskName name) {
     boolean isKnown =
         !name.service().isEmpty()
@@ -180,12 +174,12 @@ public final class ObjectNames {
     return found.stream().findFirst();
   }
 
-  /** Whether a text is an id, or as much of it as Skep or Docker print. */
+  /** Whether the text is the id, or a prefix of it that is at least as long as a printed one. */
   static boolean isPrinted(String id, String text) {
     return id.equals(text) || (text.length() >= DisplayNames.SHORT && id.startsWith(text));
   }
 
-  /** A text without what the log prints around a name: the kind before it, the id after it. */
+  /** A name without the decoration that the log prints: a leading kind or a trailing id. */
   record Asked(List<EntityKind> kinds, String text) {
     static Asked of(List<EntityKind> kinds, String given) {
       String text = given.strip();

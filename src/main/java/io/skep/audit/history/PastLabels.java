@@ -18,17 +18,17 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds the labels that objects had at a moment, from a few of their own events. So it needs no
- * view, and knows removed objects too. Reads from disk; not thread-safe.
+ * Finds the labels that an object had at a point in the log, from a few of its own events. Needs no
+ * swarm state, and so also works for removed objects. Reads from disk; not thread-safe.
  */
 final class PastLabels {
   private static final int REMEMBERED = 10_000;
 
   /**
-   * The labels of an object between two of its events.
+   * An object's cached labels for the log indexes between two of its consecutive events.
    *
-   * @param number the sequence number of the first of them
-   * @param until the last index that is known to come before the second
+   * @param number the sequence number of the earlier event
+   * @param until the last index that is known to precede the later event
    */
   private record Span(long number, long from, long until, Optional<Map<String, String>> labels) {}
 
@@ -39,7 +39,7 @@ final class PastLabels {
     this.entities = entities;
   }
 
-  /** Returns the labels that an event gives its object; empty if it has no spec. */
+  /** Returns the labels that an event sets on its object; empty if the event has no spec. */
   static Optional<Map<String, String>> givenBy(Object event) {
     return switch (event) {
       case ServiceEvent.ServiceCreated it -> some(it.spec().labels());
@@ -62,8 +62,8 @@ final class PastLabels {
   }
 
   /**
-   * Returns the labels right after the event with this index, or the last ones of a removed object.
-   * Empty if the object did not exist yet, or if the retention has removed its specs.
+   * Returns the labels right after the event with this index, or a removed object's last labels.
+   * Empty if the object did not exist yet, or if retention has removed its specs.
    */
   Optional<Map<String, String>> at(String persistenceId, long index) {
     Span known = spans.get(persistenceId);
@@ -90,7 +90,7 @@ final class PastLabels {
     return labels;
   }
 
-  /** The same for a time, by the managers' clocks. */
+  /** Returns the labels at a time, according to the managers' clocks. */
   Optional<Map<String, String>> at(String persistenceId, Instant time) {
     EntityEvents events = entities.apply(persistenceId);
     return newest(
@@ -98,8 +98,9 @@ final class PastLabels {
   }
 
   /**
-   * A service may have gone to another team in the events that are in the archive. Its first labels
-   * after them then count, as its tasks of that time belong to the service.
+   * Returns the newest labels between two sequence numbers. A service's labels, and thus its owning
+   * team, may have changed in archived events. For that period, the first labels after the archived
+   * events apply, because the tasks of that period still belong to the service.
    */
   private static Optional<Map<String, String>> newest(
       String persistenceId, EntityEvents events, long from, long lowest) {
@@ -121,11 +122,11 @@ final class PastLabels {
     return givenBy(LoggedEvents.of(event).recorded().event());
   }
 
-  /** Bisects the sequence numbers, of which the least is known to pass. */
+  /** Binary search for the last sequence number that passes, given one that is known to pass. */
   private static long lastThat(EntityEvents events, long least, Predicate<StoredEvent> passes) {
     long low = least;
     long high = events.last();
-    // Readers mostly go through the log in order, so the next event often ends the search.
+    // Probes the next event first, because callers mostly read the log in order.
     long tried = low + 1;
     while (low < high) {
       if (first(events, tried).filter(passes).isPresent()) {

@@ -28,8 +28,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Searches the log backwards for objects that a view no longer has. Nothing is kept in memory for
- * that, and only few events are deserialized. Reads from disk; not thread-safe.
+ * Searches the event log backwards for objects that no longer exist in a view of the swarm. Needs
+ * no in-memory index, and deserializes few events. Reads from disk; not thread-safe.
  */
 final class PastObjects {
   private final StoredEvents log;
@@ -43,7 +43,7 @@ final class PastObjects {
     this.view = view;
   }
 
-  /** Returns the object with this id, if it has events up to the view. */
+  /** Returns the visible object with this id, if it was created at or before the view's index. */
   Optional<NamedObject> get(EntityKind kind, String id) {
     return read(kind, id).filter(visible);
   }
@@ -75,10 +75,10 @@ final class PastObjects {
   }
 
   /**
-   * Returns the objects of some kinds that were removed within two indexes, the last one first.
+   * Returns the objects of the given kinds that were removed between two indexes, newest first.
    *
-   * @param name selects objects by their name; empty for none
-   * @param start selects objects by the start of their id; empty for none
+   * @param name matches objects by name; empty to match none that way
+   * @param start matches objects by id prefix; empty to match none that way
    */
   Stream<NamedObject> removed(
       Collection<EntityKind> kinds, String name, String start, long highest, long lowest) {
@@ -115,7 +115,7 @@ final class PastObjects {
         .findFirst();
   }
 
-  /** The first task of a replicated job has the slot 0, and is named after its node once placed. */
+  /** Returns the task's node. A replicated job's task in slot 0 gets one only when assigned. */
   private @Nullable NodeId nodeOf(StoredEvent created, TaskCreated task) {
     if (task.nodeId() != null || task.slot() > 0) {
       return task.nodeId();
@@ -128,7 +128,7 @@ final class PastObjects {
         .orElse(null);
   }
 
-  /** Returns the task that had a container whose id begins like this. */
+  /** Returns the task that had a container with this id prefix. */
   Optional<NamedObject> container(String start) {
     return log.backFrom(view.index(), 1)
         .filter(event -> may(event, "task-status-changed"))
@@ -140,14 +140,14 @@ final class PastObjects {
         .findFirst();
   }
 
-  /** Returns those of some nodes that have had a hostname at any time. */
+  /** Returns those of the given nodes that have ever had the hostname. */
   Stream<NamedObject> nodesCalled(String name, Stream<NodeId> nodes) {
     return nodes
         .filter(node -> hostnames(node).contains(name))
         .flatMap(node -> get(EntityKind.NODE, node.value()).stream());
   }
 
-  /** Whether a text is a hostname that a node has had, or its id as it is printed. */
+  /** Whether the text is a current or past hostname of the node, or its full or short id. */
   boolean wasCalled(NodeId node, String text) {
     return ObjectNames.isPrinted(node.value(), text) || hostnames(node).contains(text);
   }
@@ -188,7 +188,7 @@ final class PastObjects {
     return description == null ? null : description.hostname();
   }
 
-  /** Whether the event can be of a type. Only a log in memory does not know without looking. */
+  /** Whether the event may have the type. An in-memory log stores no types, so any may match. */
   private static boolean may(StoredEvent event, String type) {
     return !event.isEmptied() && (event.type().isEmpty() || event.type().equals(type));
   }

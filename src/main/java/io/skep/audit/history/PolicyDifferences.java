@@ -10,7 +10,7 @@ import io.skep.entity.access.Policy;
 import io.skep.model.display.Masking;
 import java.util.List;
 
-/** Compares the roles, grants and protections of two policies, rule by rule. */
+/** Compares the roles, role grants and protection rules of two access policies, rule by rule. */
 final class PolicyDifferences {
   private PolicyDifferences() {}
 
@@ -23,7 +23,7 @@ final class PolicyDifferences {
     return Differences.in(Masking.OFF).between(tree(from), tree(to));
   }
 
-  /** Each rule and each grant is an entry of one list, with what it belongs to in front. */
+  /** Flattens a policy into lists of strings, so that each rule is compared separately. */
   private static JsonNode tree(Policy policy) {
     ObjectNode json = JsonNodeFactory.instance.objectNode();
     ArrayNode roles = json.putArray("Role");

@@ -20,16 +20,15 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Finds the objects of a view by their names and ids. */
+/** Finds the objects that exist in a view of the swarm by name or id. */
 record PresentObjects(SwarmView view) {
-  /** Returns those whose id is selected. */
   List<NamedObject> withId(EntityKind kind, Predicate<String> selected) {
     return select(kind, (id, name) -> selected.test(id)).toList();
   }
 
-  /** Returns those with a name; only nodes can be several. Of a slot, the newest task counts. */
+  /** Returns the objects with a name: all such nodes, but only the newest of other kinds. */
   List<NamedObject> named(EntityKind kind, String asked) {
-    // A volume that was removed by force may still be leaving its nodes.
+    // These names may repeat: a force-removed volume may still be detaching from its nodes.
     if (kind == EntityKind.DEPLOYMENT || kind == EntityKind.VOLUME) {
       return select(kind, (id, name) -> name.equals(asked))
           .max(Comparator.comparingLong(NamedObject::createdIndex))
@@ -51,7 +50,7 @@ record PresentObjects(SwarmView view) {
         .toList();
   }
 
-  /** Returns the tasks whose container has an id that begins like this. */
+  /** Returns the tasks whose container has this id prefix. */
   List<NamedObject> withContainer(String start) {
     return tasks((id, task) -> hasContainer(task.status().containerStatus(), start)).toList();
   }
@@ -61,7 +60,7 @@ record PresentObjects(SwarmView view) {
     return id != null && !start.isEmpty() && id.startsWith(start);
   }
 
-  /** Whether a text is the hostname of a node, or its id as it is printed. */
+  /** Whether the text is the node's hostname, or its full or short id. */
   boolean isCalled(NodeId node, String text) {
     return ObjectNames.isPrinted(node.value(), text)
         || view.node(node)

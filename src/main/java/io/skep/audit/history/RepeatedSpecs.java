@@ -10,31 +10,30 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tells the updates that leave a service as it is. Each {@code docker stack deploy} sends one for
- * every service that it does not change, so they must not be taken for causes.
+ * Detects no-op service updates. Each {@code docker stack deploy} sends one for every unchanged
+ * service, and they must not be reported as the cause of a problem.
  */
 public final class RepeatedSpecs {
-  /** How many of a service's latest events are searched. */
   private static final int READ = 1_000;
 
   private RepeatedSpecs() {}
 
-  /** Whether going from one spec to the other does nothing; the same spec runs a job again. */
+  /** Whether the update is a no-op. For a job it never is, because the same spec runs it again. */
   public static boolean repeats(@Nullable ServiceSpec before, ServiceSpec after) {
     return after.equals(before) && !after.runsToCompletion();
   }
 
-  /** Whether both have the same tasks, apart from a restart by {@code --force}. */
+  /** Whether both have the same task spec, ignoring restarts by {@code --force}. */
   static boolean sameTasks(ServiceSpec one, ServiceSpec other) {
     return unforced(one.taskTemplate()).equals(unforced(other.taskTemplate()));
   }
 
-  /** Returns a task's spec without its count of restarts by {@code --force}. */
+  /** Returns the task spec with its {@code --force} counter reset. */
   public static Optional<TaskSpec> unforced(@Nullable TaskSpec spec) {
     return Optional.ofNullable(spec).map(each -> each.withForceUpdate(0));
   }
 
-  /** Returns the spec that an event gives to its service; empty if it gives none. */
+  /** Returns the service spec that an event sets; empty if it sets none. */
   public static Optional<ServiceSpec> specOf(Object event) {
     return Optional.ofNullable(
         switch (event) {
@@ -46,10 +45,9 @@ public final class RepeatedSpecs {
   }
 
   /**
-   * Returns the event that brought the spec which this one repeats; empty if it repeats none.
+   * Returns the event that introduced the spec which this event repeats; empty if the spec is new.
    *
-   * @param ofTasks whether only the spec of the tasks counts, which a scaling or a restart repeats
-   *     too
+   * @param ofTasks whether to compare only the task spec, so that scaling and restarts are repeats
    */
   static Optional<LoggedEvent> origin(EventHistory history, LoggedEvent event, boolean ofTasks) {
     ServiceSpec spec = specOf(event.recorded().event()).orElse(null);

@@ -13,9 +13,9 @@ import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/** Summarizes the requests that nodes have recorded. */
+/** Summarizes, for users, the API requests that nodes record in the audit log. */
 final class RequestSummary {
-  /** A record that is written later than this says when its request was made. */
+  /** If a request is logged with more than this delay, its summary shows when it was made. */
   private static final Duration LATE = Duration.ofSeconds(5);
 
   private RequestSummary() {}
@@ -72,7 +72,10 @@ final class RequestSummary {
     return new EventSummary(by, it.container(), it.action(), (command + more).strip());
   }
 
-  /** A slow join answers with 503 and goes on. A node that is in a swarm refuses with 503 too. */
+  /**
+   * Whether a join that got a 503 succeeded later. A slow join responds with 503 and continues, but
+   * a node that is already in a swarm responds with 503 too.
+   */
   private static boolean hasJoinedSince(DisplayNames names, RequestServed it) {
     return it.action().equals("join")
         && it.status() == 503

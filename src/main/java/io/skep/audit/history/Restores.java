@@ -5,7 +5,7 @@ import io.skep.model.EntityKind;
 import io.skep.state.LoggedEvent;
 import java.util.stream.Stream;
 
-/** Finds where {@code skep restore} has continued the log. */
+/** Finds the points in the event log at which {@code skep restore} restored the swarm. */
 public final class Restores {
   private Restores() {}
 

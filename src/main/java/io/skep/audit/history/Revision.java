@@ -14,17 +14,16 @@ import org.jspecify.annotations.Nullable;
 /**
  * A revision of a service: one of the specs that it has had.
  *
- * @param number from 1; the retention leaves gaps among old runs and scalings
- * @param index the event that created the revision
+ * @param number from 1; retention leaves gaps among old scheduled runs and automatic scalings
+ * @param index the log index of the event that created the revision
  * @param meta the metadata of that event
- * @param origin what created the revision
- * @param sameAs the earlier revision that a rollback restored, null if this is no rollback
- * @param automatic what automation has done; null for a user's change
- * @param changesApplication false for runs, scalings and the like, which a rollback passes over
- * @param spec the spec as it is stored
+ * @param sameAs the earlier revision that a rollback restored; null if this is not a rollback
+ * @param automatic the kind of automatic update; null for a user's change
+ * @param changesApplication false for job runs, scalings and the like, which a rollback skips
  * @param registryAuth the registry credentials for its image
  * @param outcome the status of its rollout; null if no rollout was needed
- * @param rolloutUntil the last revision that its rollout spans, as canaries outlast a scaling
+ * @param rolloutUntil the last revision that its rollout spans. A canary rollout continues through
+ *     later revisions that only scale the service
  */
 public record Revision(
     long number,
@@ -40,15 +39,13 @@ public record Revision(
     long rolloutUntil) {
   /** What created a revision. */
   public enum Origin {
-    /** The creation of the service. */
     CREATED,
-    /** An update. */
     UPDATED,
     /** A rollback, by a user or after a failed update. */
     ROLLED_BACK
   }
 
-  /** Returns the changes since the previous revision; for the first one, its image. */
+  /** Describes the changes since the previous revision; for the first revision, its image. */
   public String changed(@Nullable Revision before, Differences specs) {
     if (before == null) {
       return SpecDiff.image(EventJson.tree(spec));
@@ -59,7 +56,7 @@ public record Revision(
         : Difference.words(differences);
   }
 
-  /** Whether a later revision has taken over while this one was being rolled out. */
+  /** Whether a later revision replaced this one before its rollout finished. */
   public boolean isSuperseded(long newest) {
     UpdateState rolling = sameAs == null ? UpdateState.UPDATING : UpdateState.ROLLBACK_STARTED;
     return rolloutUntil < newest && outcome != null && rolling.is(outcome.state());

@@ -7,11 +7,12 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Goes back through the revisions of a service.
+ * Iterates backwards through a service's revisions.
  *
- * <p>Most events do not have the number of their revision, so they are counted from a known one.
- * Automatic updates have it, and also the first of their series, so the cursor jumps over those.
- * Each revision takes at least one sequence number, so a jump never goes too far.
+ * <p>Most events do not store their revision number, so it is counted from a known one. An
+ * automatic update, such as a scheduled run or a scaling, stores its number and the first number of
+ * its series of such updates, so the cursor can skip the series. Each revision uses at least one
+ * sequence number, so a skip never overshoots.
  */
 final class RevisionCursor {
   private final EntityEvents events;
@@ -19,13 +20,9 @@ final class RevisionCursor {
   private Place place;
   private @Nullable Iterator<Step> earlier;
 
-  /**
-   * Where a revision is.
-   *
-   * @param sequenceNr of its event
-   */
+  /** A revision, and the sequence number of the event that created it. */
   record Place(long revision, long sequenceNr, RevisionMark mark) {
-    /** Returns the first revision of the series that ends here, as far as the event knows. */
+    /** Returns the first revision of the series that ends here; this revision if none does. */
     long since() {
       Automatic automatic = mark.automatic();
       return automatic == null ? revision : automatic.since();
@@ -44,19 +41,19 @@ final class RevisionCursor {
     }
   }
 
-  /** Creates a cursor that goes no further back than the event with the lowest number. */
+  /** Creates a cursor that does not go below the sequence number {@code lowest}. */
   RevisionCursor(EntityEvents events, long lowest, Place start) {
     this.lowest = lowest;
     this.events = events;
     this.place = start;
   }
 
-  /** Goes to the newest revision up to this one that is kept; empty if there is none. */
+  /** Moves to the newest retained revision at or below the given one; empty if there is none. */
   Optional<Place> backTo(long revision) {
     return backTo(revision, lowest);
   }
 
-  /** Goes to exactly this revision, without a search for an earlier one if it was removed. */
+  /** Moves to exactly this revision; empty if it was removed. */
   Optional<Place> find(long revision) {
     earlier = null;
     Optional<Place> found =

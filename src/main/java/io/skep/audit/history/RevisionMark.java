@@ -12,21 +12,21 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What an event that creates a revision says about it, apart from the spec.
+ * The metadata of an event that creates a service revision.
  *
- * @param automatic the event's own mark, which alone has the number of the revision
- * @param kind what automation has done, also if the event has no mark; null for a user's change
- * @param movesPrevious whether the spec before it has become the previous spec
+ * @param automatic set only on automatic updates, the only events that store their revision number
+ * @param kind the kind of automatic update, inferred for old events; null for a user's change
+ * @param movesPrevious whether the old spec became the service's previous spec, the rollback target
  */
 record RevisionMark(@Nullable Automatic automatic, @Nullable Kind kind, boolean movesPrevious) {
-  /** Before format 3, only its principal tells an automatic update from a user's. */
+  /** Before storage format 3, only the principal identifies an update as automatic. */
   private static final Map<Principal, Kind> UNMARKED =
       Map.of(
           Principal.system("cron"), Kind.RUN,
           Principal.system("autoscaler"), Kind.SCALING,
           Principal.system("image-tracker"), Kind.IMAGE);
 
-  /** Returns it for an event; empty if that creates no revision, or has lost its content. */
+  /** Returns empty if the event creates no revision, or if its content was removed. */
   static Optional<RevisionMark> of(Recorded<?> recorded) {
     return switch (recorded.event()) {
       case ServiceCreated _, ServiceRolledBack _ -> Optional.of(new RevisionMark(null, null, true));
@@ -40,17 +40,17 @@ record RevisionMark(@Nullable Automatic automatic, @Nullable Kind kind, boolean 
     };
   }
 
-  /** Returns the number of the revision, given the one that it has by counting. */
+  /** Returns the stored revision number if there is one, and otherwise the counted number. */
   long number(long counted) {
     return automatic == null ? counted : automatic.revision();
   }
 
-  /** Whether it is a run or a scaling, of which there may be very many. */
+  /** Whether this is a scheduled run or an automatic scaling, which can be very frequent. */
   boolean isRoutine() {
     return kind == Kind.RUN || kind == Kind.SCALING;
   }
 
-  /** Whether a user would call it a change of the application. */
+  /** Whether the revision changes the application itself, so that a rollback reverts it. */
   boolean changesApplication() {
     return movesPrevious && !isRoutine();
   }

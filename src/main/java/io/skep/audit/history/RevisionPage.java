@@ -6,26 +6,26 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Some consecutive revisions of a service.
+ * A page of consecutive revisions of a service.
  *
- * @param lines the oldest first; their specs are read as the stream is consumed
- * @param next the first revision of the page, if there are earlier ones
+ * @param lines oldest first; their specs are read as the stream is consumed
+ * @param next the cursor for the next, older page: this page's first revision; empty at the end
  */
 public record RevisionPage(Stream<Line> lines, OptionalLong next) {
   /**
-   * A revision, or a series of runs or of scalings.
+   * A single revision, or a collapsed series of scheduled runs or automatic scalings.
    *
-   * @param revision the last one of a series
-   * @param before the last revision before the line that is kept; null if there is none
-   * @param series null if the line has one revision
+   * @param revision for a series, its last revision
+   * @param before the last retained revision before this line; null if there is none
+   * @param series null for a single revision
    */
   public record Line(Revision revision, @Nullable Revision before, @Nullable Series series) {}
 
   /**
-   * The beginning of a series.
+   * The start of a series.
    *
-   * @param first the number of its first revision, which the retention may have removed
-   * @param begun when that was created; null if it is not known any more
+   * @param first the number of its first revision, which retention may have removed
+   * @param begun when that revision was created; null if no longer known
    */
   public record Series(long first, @Nullable Instant begun) {}
 }

@@ -20,22 +20,25 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads the revisions of a service from its events, even for a removed service. Swarm itself only
- * keeps the last two.
+ * Reconstructs all revisions of a service from its events, even for a removed service. Docker Swarm
+ * keeps only the last two.
  */
 public final class Revisions {
-  /** Through so many later revisions the rollout of canaries is followed. */
+  /** A canary rollout is tracked through at most this many later revisions. */
   private static final int MOST_SPANNED = 100;
 
   private long counted;
 
-  /** Returns the last revision so far that has replaced the previous spec. */
+  /** Supplies the latest revision so far that changed the rollback target (the previous spec). */
   private LongSupplier lastChange;
 
-  /** The revisions that later events may still concern, the oldest first. */
+  /** The revisions that later events may still amend, oldest first. */
   private final List<Revision> open = new ArrayList<>();
 
-  /** Whether the first of them has the present rollout; one that keeps canaries has none. */
+  /**
+   * Whether the first pending revision started the current rollout. An update that keeps the
+   * existing canaries starts none.
+   */
   private boolean ownsRollout;
 
   private Revisions(long first, LongSupplier lastChange) {
@@ -44,8 +47,8 @@ public final class Revisions {
   }
 
   /**
-   * Returns the revisions, the oldest first. Each is passed on as soon as the next rollout begins,
-   * so that the specs of all are never in memory together.
+   * Returns the revisions, oldest first. Each is emitted as soon as the next rollout starts, so
+   * that the specs are never all in memory.
    *
    * @param history all events of one service, in order
    */
@@ -54,10 +57,10 @@ public final class Revisions {
   }
 
   /**
-   * Like {@link #of}, for the events from that of a revision on.
+   * Like {@link #of}, for a history that starts with the event of revision {@code first}.
    *
-   * @param lastChange finds the last earlier revision that has replaced the previous spec; 0 if it
-   *     is in the archive
+   * @param lastChange finds the last earlier revision that changed the rollback target; 0 if it is
+   *     archived
    */
   static Stream<Revision> from(long first, LongSupplier lastChange, Stream<LoggedEvent> history) {
     return history.gather(
@@ -67,7 +70,7 @@ public final class Revisions {
             (found, out) -> found.open.forEach(out::push)));
   }
 
-  /** Returns the revisions that this event has ended. */
+  /** Processes an event, and returns the revisions that can no longer change. */
   private List<Revision> next(LoggedEvent logged) {
     Object event = logged.recorded().event();
     amend(event);
@@ -104,7 +107,7 @@ public final class Revisions {
     }
   }
 
-  /** Adds what a later event says about a revision. A rollback ends a rollout in progress. */
+  /** Applies a later event's rollout status to a revision. A rollback ends a running rollout. */
   private static Revision amended(Revision revision, Object event) {
     String state = revision.outcome() == null ? null : revision.outcome().state();
     return switch (event) {
@@ -151,8 +154,8 @@ public final class Revisions {
       @Nullable UpdateStatus status) {}
 
   /**
-   * Returns the revision that a rollback restored: the one it names, or that of the previous spec.
-   * Null if the archive has that.
+   * Returns the revision that a rollback restored: the one it names, or else that of the previous
+   * spec. Null if that revision is archived.
    */
   private @Nullable Long target(ServiceRolledBack back) {
     Long named = back.toRevision();

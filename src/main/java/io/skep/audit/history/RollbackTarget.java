@@ -7,14 +7,14 @@ import io.skep.model.ServiceId;
 import io.skep.state.SwarmView;
 import java.util.Optional;
 
-/** Finds the revision to offer for a service whose update has not got through. */
+/** Finds the revision to suggest as a rollback target for a service whose update has failed. */
 public final class RollbackTarget {
   private RollbackTarget() {}
 
   /**
-   * Returns the last revision that was rolled out, if it has other tasks than the service now and
-   * nothing that it uses was removed. The previous spec would not do, as it is broken too after a
-   * second attempt. May read from disk.
+   * Returns the last successfully rolled out revision, if its task spec differs from the current
+   * one and all objects that it references still exist. The service's previous spec is not enough,
+   * because after two failed updates it is broken too. May read from disk.
    */
   public static Optional<Revision> of(StoredEvents log, SwarmView view, ServiceId id) {
     Service service = view.service(id).orElseThrow().value();

@@ -19,14 +19,17 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The revisions of one service up to a view, of which only those are read that are asked for. A
- * series of marked runs or scalings costs a few reads, however long it is. May read from disk.
+ * Reads a service's revisions on demand, as of a view of the swarm. May read from disk.
+ *
+ * <p>A series is a run of automatic updates of one kind, such as scheduled runs or scalings. Their
+ * events are "marked" with their revision number and the start of the series, so a series of any
+ * length costs only a few reads. Other revision numbers are found by counting events.
  */
 public final class ServiceRevisions {
-  /** Runs and scalings without a mark are read one by one; a page ends after this many. */
+  /** Unmarked automatic updates must be read one by one, so a page ends after this many. */
   static final int MOST_UNMARKED = 2_000;
 
-  /** Up to this revision, counting from the first event is quick. */
+  /** Up to this revision, counting from the first event is fast enough. */
   private static final long EARLY = 100;
 
   private final EntityEvents events;
@@ -42,11 +45,11 @@ public final class ServiceRevisions {
   }
 
   /**
-   * Returns those of a service; empty if it has no events up to the view. It may be removed, unless
-   * some of its events are in the archive.
+   * Returns a service's revisions; empty if it has no events up to the view's index. Also works for
+   * a removed service, unless some of its events are archived.
    */
   public static Optional<ServiceRevisions> of(EntityEvents all, SwarmView view, ServiceId id) {
-    // Revisions are counted, which cannot be done across those in the archive.
+    // Revisions cannot be counted across archived events, so only the later events are used.
     long lowest = all.unbrokenFrom();
     EntityEvents events = lowest > 1 ? all.since(lowest) : all;
     Iterator<Step> steps =
@@ -68,7 +71,7 @@ public final class ServiceRevisions {
     return Optional.of(new ServiceRevisions(events, lowest, view.index(), last.place(revision)));
   }
 
-  /** Counts back to a revision whose event has its number, or to the first. */
+  /** Derives the last revision number by counting back to a marked event, or to the first event. */
   private static long count(Step last, Iterator<Step> earlier) {
     long later = 0;
     Step step = last;
@@ -79,12 +82,11 @@ public final class ServiceRevisions {
     return step.mark().number(1) + later;
   }
 
-  /** Returns the number of the last revision. */
   public long newest() {
     return newest.revision();
   }
 
-  /** Returns a revision; empty if it does not exist, or if the retention has removed it. */
+  /** Returns a revision; empty if it does not exist, or if retention has removed it. */
   public Optional<Revision> get(long revision) {
     return find(revision).map(this::read);
   }
@@ -98,7 +100,7 @@ public final class ServiceRevisions {
     if (revision < 1 || revision > newest.revision()) {
       return Optional.empty();
     }
-    if (newest.sequenceNr() == newest.revision()) { // Each event is a revision.
+    if (newest.sequenceNr() == newest.revision()) { // Each event created a revision.
       return events
           .between(revision, revision)
           .findFirst()
@@ -109,7 +111,7 @@ public final class ServiceRevisions {
     return early.or(() -> new RevisionCursor(events, lowest, newest).find(revision));
   }
 
-  /** Aims at a revision within a series: one with a mark tells how much further it is at least. */
+  /** Finds a revision inside a series. Each marked event shows how far to skip ahead at least. */
   private Optional<Place> marked(long revision) {
     long number = revision;
     while (number <= newest.sequenceNr()) {
@@ -128,7 +130,7 @@ public final class ServiceRevisions {
     return Optional.empty();
   }
 
-  /** Counts forwards, but not through what the retention has removed. */
+  /** Finds a revision by counting from the first event. Stops at events that retention removed. */
   private Optional<Place> early(long revision) {
     long counted = 0;
     Iterator<StoredEvent> first = events.from(lowest).iterator();
@@ -145,7 +147,7 @@ public final class ServiceRevisions {
     return Optional.empty();
   }
 
-  /** Returns all revisions that are kept, the oldest first and read lazily. */
+  /** Returns all retained revisions, oldest first and read lazily. */
   public Stream<Line> all() {
     AtomicReference<@Nullable Revision> before = new AtomicReference<>();
     return Revisions.from(
@@ -170,10 +172,10 @@ public final class ServiceRevisions {
   private record Span(@Nullable Place before, long first, Place last) {}
 
   /**
-   * Returns the newest revisions before one.
+   * Returns a page with the newest revisions below {@code before}.
    *
-   * @param limit the most lines
-   * @param fold whether consecutive runs, or scalings, are one line
+   * @param limit the maximum number of lines
+   * @param fold whether to collapse a series of runs or scalings into one line
    */
   public RevisionPage page(long before, int limit, boolean fold) {
     RevisionCursor cursor = new RevisionCursor(events, lowest, newest);
@@ -214,7 +216,10 @@ public final class ServiceRevisions {
             });
   }
 
-  /** An emptied event still has its time, but a copy of the log may lack it here. */
+  /**
+   * Returns when a series started; null if unknown. An event without content still has its time,
+   * but a copy of the log may lack the event altogether.
+   */
   private @Nullable Instant begun(Span span) {
     Place before = span.before();
     if (before == null || before.revision() != span.first() - 1) {
@@ -243,7 +248,7 @@ public final class ServiceRevisions {
                     "the retention has just removed revision " + place.revision()));
   }
 
-  /** Nothing after an emptied event belongs to the revision, and there may be very many. */
+  /** Stops at an emptied event, as the many events after it cannot belong to the revision. */
   private Stream<StoredEvent> untilRemoved(long sequenceNr) {
     return events.from(sequenceNr).takeWhile(event -> !event.isEmptied());
   }

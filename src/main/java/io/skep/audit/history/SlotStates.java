@@ -15,11 +15,11 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Which slots of a service have a task that runs, and which do not.
+ * Counts the slots (replica positions) of a service that have a running task, and lists the rest.
  *
- * @param running how many have one
- * @param missing the newest task of each other slot, the newest first; not those that have finished
- *     or were stopped
+ * @param running the number of slots with a running task
+ * @param missing the newest task of each other slot, newest first, except for tasks that completed
+ *     or were stopped on purpose
  */
 record SlotStates(long running, List<TaskId> missing) {
   static SlotStates of(SwarmView view, ServiceId id) {
@@ -39,7 +39,7 @@ record SlotStates(long running, List<TaskId> missing) {
     return new SlotStates(running, missing.stream().map(SlotHistory.Entry::id).toList());
   }
 
-  /** A global service keeps the last task of a node that was removed. */
+  /** False for a removed node's slot, whose last task a global service still retains. */
   private static boolean exists(SwarmView view, SlotHistory slot) {
     NodeId node = slot.slot().node();
     return node == null || view.node(node).isPresent();
@@ -59,7 +59,7 @@ record SlotStates(long running, List<TaskId> missing) {
     };
   }
 
-  /** Returns the node of a task that has not ended, if this node is down. */
+  /** Returns the task's node if that node is down and the task has not ended. */
   static Optional<Node> lostNode(SwarmView view, Task task) {
     NodeId node = task.nodeId();
     return node == null || task.state().isTerminal()

@@ -9,8 +9,8 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * Finds the differences between two specs, by the paths in their JSON. Lists are compared as a
- * whole, and nothing is masked; for people there is {@code audit.difference}.
+ * Diffs two specs by JSON path, for programs. Lists are compared as a whole, and credentials are
+ * not masked. The package {@code audit.difference} has the diff for people.
  */
 public final class SpecDiff {
   private final ArrayNode changes = JsonNodeFactory.instance.arrayNode();
@@ -24,7 +24,7 @@ public final class SpecDiff {
     return diff.changes;
   }
 
-  /** Returns the image in the spec of a service. */
+  /** Returns {@code image NAME} for a service spec, without the digest. */
   static String image(JsonNode spec) {
     String image = spec.at("/TaskTemplate/ContainerSpec/Image").asText("(none)");
     return "image " + ImageName.withoutDigest(image);

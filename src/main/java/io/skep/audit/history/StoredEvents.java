@@ -4,12 +4,11 @@ import io.skep.journal.StoredEvent;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** The log as it is stored, for searches that deserialize only few events. May read from disk. */
+/** The serialized event log, for searches that deserialize few events. May read from disk. */
 public interface StoredEvents {
   /** Returns at most {@code limit} events after an index, in order. */
   List<StoredEvent> stored(long index, int limit);
 
-  /** Returns the events of one entity, for readers that need only some of them. */
   EntityEvents eventsOf(String persistenceId);
 
   /** Returns the index of the last event that is in the archive; 0 if none is. */
@@ -17,9 +16,7 @@ public interface StoredEvents {
     return 0;
   }
 
-  /**
-   * Goes from an index back to a lower one, both inclusive, but not into the archive; reads lazily.
-   */
+  /** Streams lazily backwards between two inclusive indexes. Skips archived events. */
   default Stream<StoredEvent> backFrom(long highest, long lowest) {
     return NumberRanges.downwards(highest, Math.max(archived() + 1, lowest))
         .flatMap(
@@ -34,7 +31,7 @@ public interface StoredEvents {
                     .stream());
   }
 
-  /** A page of large events may be shorter than asked for. */
+  /** Reads the next events up to {@code last}; may return fewer if the events are large. */
   private List<StoredEvent> page(long after, long last) {
     return after >= last
         ? List.of()

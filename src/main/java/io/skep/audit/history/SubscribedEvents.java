@@ -10,15 +10,15 @@ import java.util.Optional;
 import java.util.function.Predicate;
 
 /**
- * Selects the events that a subscriber gets. Events of subscriptions are not among them, as each
- * acknowledgement would then lead to an event that has to be acknowledged. Neither are those whose
- * content was removed.
+ * Selects the events that are delivered to a subscriber. Excludes events whose content was removed,
+ * and events about subscriptions, because each acknowledgement would otherwise cause another event
+ * to acknowledge.
  */
 public final class SubscribedEvents implements Predicate<LoggedEvent> {
   private final EventTypes types;
   private final EventFilter filter;
 
-  /** Creates it for events that are tested in the order of the log. */
+  /** Creates a filter, which must be given the events in log order. */
   public SubscribedEvents(EventSelection selection, EventHistory history) {
     this.types = EventTypes.of(Objects.requireNonNullElse(selection.types(), List.of()));
     this.filter =

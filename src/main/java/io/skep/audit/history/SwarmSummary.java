@@ -10,7 +10,7 @@ import io.skep.state.SwarmView;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
 
-/** Summarizes the events of the swarm itself. */
+/** Summarizes, for users, the events about the swarm's own settings and join tokens. */
 final class SwarmSummary {
   private static final String SWARM = "swarm";
 

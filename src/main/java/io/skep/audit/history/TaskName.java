@@ -6,12 +6,12 @@ import java.util.function.BiPredicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The name of a task as Skep or Docker print it: {@code web.1}, {@code web.HOSTNAME} or {@code
- * web.NODEID}. In the name of a container, the task's id follows, and in that of a log line its
- * start and {@code @HOSTNAME}.
+ * A parsed task name as Skep or Docker print it: {@code web.1}, {@code web.HOSTNAME} or {@code
+ * web.NODEID}. Container names append the task id; log prefixes append a short task id and
+ * {@code @HOSTNAME}.
  *
- * @param service the name of the service; empty if the text is no such name
- * @param rest what follows it
+ * @param service the service name; empty if the text is not a task name
+ * @param rest the text after the service name and its dot
  */
 record TaskName(String service, String rest) {
   static TaskName of(String text) {
@@ -25,11 +25,7 @@ record TaskName(String service, String rest) {
         : new TaskName(name.substring(0, dot), name.substring(dot + 1));
   }
 
-  /**
-   * Whether it names a task of its service.
-   *
-   * @param isCalled whether a node has a hostname or id
-   */
+  /** Whether this name denotes the given task, which must belong to the named service. */
   boolean matches(
       String id, long slot, @Nullable NodeId node, BiPredicate<NodeId, String> isCalled) {
     int dot = rest.lastIndexOf('.');

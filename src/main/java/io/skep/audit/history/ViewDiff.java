@@ -25,7 +25,7 @@ import java.util.function.Function;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Finds what differs between two views of a swarm. What came and went in between is not shown. */
+/** Compares two snapshots of a swarm's state. Changes undone in between do not appear. */
 public final class ViewDiff {
   private final SwarmView from;
   private final SwarmView to;
@@ -38,13 +38,9 @@ public final class ViewDiff {
     this.to = to;
   }
 
-  /** How an object differs. */
   public enum How {
-    /** It exists in the later view only. */
     ADDED,
-    /** It exists in the earlier view only. */
     REMOVED,
-    /** It exists in both. */
     CHANGED
   }
 
@@ -52,11 +48,11 @@ public final class ViewDiff {
    * An object that differs.
    *
    * @param kind such as {@code service}
-   * @param id its id; for a task, that of the newer one in its slot
-   * @param name for users, such as {@code web.1}
-   * @param words the differences, for users
-   * @param differences those of its spec and state, with whole values; none for a task
-   * @param concerns the ids of the services and nodes that it belongs to, or that it is
+   * @param id its id; for a task, that of the newer task in the slot
+   * @param name its display name, such as {@code web.1}
+   * @param words a one-line description of the differences
+   * @param differences the differences of its spec and state, with complete values; none for a task
+   * @param concerns the object's own id or, for a task, the ids of its services and nodes
    */
   public record Change(
       String kind,
@@ -66,19 +62,17 @@ public final class ViewDiff {
       String words,
       List<Difference> differences,
       Set<String> concerns) {
-    /** Copies the collections. */
     public Change {
       differences = List.copyOf(differences);
       concerns = Set.copyOf(concerns);
     }
   }
 
-  /** Returns the differences: the swarm's settings, nodes, services, tasks, and all others. */
+  /** Returns the changes of settings, nodes, services, tasks and other objects, in that order. */
   public static List<Change> of(SwarmView from, SwarmView to) {
     return of(from, to, Masking.ON);
   }
 
-  /** The same, with credentials masked or not. */
   public static List<Change> of(SwarmView from, SwarmView to, Masking masking) {
     ViewDiff diff = new ViewDiff(from, to, masking);
     diff.settings();
@@ -126,11 +120,7 @@ public final class ViewDiff {
         (old, now) -> specs.between(old.spec(), now.spec()));
   }
 
-  /**
-   * Compares the objects of one kind.
-   *
-   * @param compare returns the differences of an object; empty if there are none
-   */
+  /** Compares the objects of one kind. {@code compare} returns the differences of one object. */
   private <K, V> void objects(
       String kind,
       Function<SwarmView, Map<K, Versioned<V>>> held,
@@ -176,7 +166,7 @@ public final class ViewDiff {
         .toList();
   }
 
-  /** Nothing else of a volume's spec can change. */
+  /** Compares availability and nodes, because nothing else about a volume can change. */
   private static List<Difference> volume(Volume old, Volume now) {
     return Stream.of(
             Difference.of("availability", old.availability(), now.availability()),
@@ -197,7 +187,7 @@ public final class ViewDiff {
         : node.managerStatus().leader() ? "leader" : node.managerStatus().reachability();
   }
 
-  /** Compares slots instead of tasks, as each task is replaced sooner or later. */
+  /** Compares tasks by slot (replica position), because tasks are replaced all the time. */
   private void tasks() {
     Map<String, Held> before = slots(from);
     Map<String, Held> after = slots(to);
@@ -221,13 +211,13 @@ public final class ViewDiff {
     }
   }
 
-  /** The task that should run in a slot. */
+  /** The task that is meant to run in a slot. */
   private record Held(TaskId id, Task task, String node) {
     String words() {
       return task.state() + (node.isEmpty() ? "" : " on " + node);
     }
 
-    /** Describes this task, which is or replaces another one. */
+    /** Describes a change to this task; {@code other} is its predecessor, or the task itself. */
     Change change(String name, How how, String words, Held other) {
       Set<String> concerns = new TreeSet<>();
       for (Task each : List.of(task, other.task())) {

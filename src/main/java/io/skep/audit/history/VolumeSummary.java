@@ -13,7 +13,7 @@ import java.util.List;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/** Summarizes the events of cluster volumes. */
+/** Summarizes, for users, the events of cluster volumes. */
 final class VolumeSummary {
   private final String by;
   private final String subject;

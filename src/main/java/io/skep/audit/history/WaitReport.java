@@ -20,15 +20,15 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** Adds to a {@link CauseReport} the waits that none of its events tells. */
+/** Adds to a {@link CauseReport} what tasks are currently waiting for, which no event records. */
 public final class WaitReport {
   private WaitReport() {}
 
   /**
-   * Returns the report with what its task waits for and, for a service, with a task that does not
-   * stop, or that holds up its update, and with the last move of its data.
+   * Returns the report with what its task is waiting for. For a service, also adds a task that does
+   * not stop or that blocks the update, and the last move of the service's volumes.
    *
-   * @param last the event that the report begins with
+   * @param last the newest event of the report
    */
   public static CauseReport addTo(
       CauseReport report,
@@ -80,7 +80,7 @@ public final class WaitReport {
         if (hasMoved
             && !uses.isEmpty()
             && uses.stream().noneMatch(use -> isOn(view, use, part.to()))) {
-          return ""; // The slots have left that node since.
+          return ""; // The tasks have since left that node.
         }
         if ((hasMoved || move.outstanding().contains(part)) && !uses.isEmpty()) {
           return "data %s from %s to %s (move %s)"
@@ -107,7 +107,7 @@ public final class WaitReport {
         .anyMatch(home -> new LocalData(view).node(home).equals(host.id()));
   }
 
-  /** Names a task that waits, where the report is about another one or about none. */
+  /** Describes a task that blocks the update, unless the existing reason already covers it. */
   private static String heldUpdate(SwarmView view, ServiceId id, Instant now, String said) {
     DisplayNames names = new DisplayNames(view);
     Optional<TaskId> waiting = TaskWaits.notStarting(view, id, now);
@@ -121,7 +121,7 @@ public final class WaitReport {
     return view.service(id).map(it -> leftOut(view, id, it.value(), names)).orElse("");
   }
 
-  /** An update of a global service completes without the nodes that are sick. */
+  /** Names an unhealthy node that a global service's update has skipped; "" if there is none. */
   private static String leftOut(SwarmView view, ServiceId id, Service service, DisplayNames names) {
     SickNodes sickNodes = new SickNodes(view);
     return view.tasksOf(id).stream()

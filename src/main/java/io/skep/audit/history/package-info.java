@@ -1,7 +1,4 @@
-/**
- * The history of the swarm, read from the journal: chains of causes, revisions and the stream of
- * events.
- */
+/** Reads the swarm's history from the event log: event summaries, causes, revisions and filters. */
 @NullMarked
 package io.skep.audit.history;
 

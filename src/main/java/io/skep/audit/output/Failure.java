@@ -14,10 +14,10 @@ import java.util.Objects;
 import java.util.Optional;
 
 /**
- * A failed task, with all that is shown of it when the task and its node are gone.
+ * A task failure, with everything needed to display it after the task and its node are gone.
  *
- * @param name that of the task and its container
- * @param spec a hash of the task's spec, which many revisions leave as it is
+ * @param name the name of the task and its container
+ * @param spec a hash of the task's spec, which stays the same across revisions that only scale
  * @param time when the managers learned of the failure
  */
 public record Failure(
@@ -35,8 +35,8 @@ public record Failure(
   private static final int LONGEST_ERROR = 1000;
 
   /**
-   * Returns the failure of a task or its health check; empty if it has not failed, or forbids to
-   * keep its output.
+   * Returns the failure of a task or of its health check; empty if it has not failed, or if its
+   * labels forbid storing its output.
    */
   static Optional<Failure> of(SwarmView view, TaskId id, Task task) {
     NodeId node = task.nodeId();

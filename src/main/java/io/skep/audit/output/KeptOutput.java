@@ -15,35 +15,34 @@ import java.util.Set;
 import java.util.stream.Stream;
 
 /**
- * What is kept of one service: the output of its latest failed tasks, and of the one that began the
- * latest series of failures. Copies converge by {@link #merge}, in whatever order they meet.
+ * The stored output of one service's failed tasks: the latest failures, and the one that began the
+ * latest series of failures. Replicas converge through {@link #merge}, in any order.
  *
- * @param created the index of the event that created the service
- * @param removedUntil no failure up to this time is kept, even if a copy still has it
- * @param entries the newest first
+ * @param created the log index of the event that created the service
+ * @param removedUntil a tombstone: failures up to this time are dropped, even if a replica has them
+ * @param entries newest first
  */
 public record KeptOutput(
     ServiceId service, long created, Instant removedUntil, List<Entry> entries) {
-  /** How many of the latest failures are kept, beside the first of their series. */
+  /** How many of the latest failures are stored, in addition to the first of their series. */
   static final int LATEST = 9;
 
-  /** A failure after such a pause, or of another spec, begins a new series. */
+  /** A failure starts a new series if no failure with the same task spec is within this time. */
   private static final Duration PAUSE = Duration.ofHours(1);
 
-  /** Two leaders may have asked for one task, the second when its container was gone. */
+  /**
+   * Newest first. Of duplicates, the longer output comes first, because a second leader may have
+   * fetched a task's output again after its container was gone.
+   */
   private static final Comparator<Entry> ORDER =
       Comparator.comparing(Entry::failure, Failure.NEWEST_FIRST)
           .thenComparingInt(entry -> -entry.output().lines().size())
           .thenComparing(entry -> !entry.first());
 
-  /**
-   * The output of a failed task.
-   *
-   * @param first whether it began a series of failures
-   */
+  /** The output of a failed task. {@code first} is true if it began a series of failures. */
   public record Entry(Failure failure, boolean first, TaskOutput output) {}
 
-  /** Drops what is removed, doubled or beyond the bound. */
+  /** Drops the entries that are removed, duplicated or over the limit. */
   public KeptOutput {
     List<Entry> kept = new ArrayList<>();
     Set<TaskId> seen = new HashSet<>();
@@ -59,7 +58,7 @@ public record KeptOutput(
     entries = List.copyOf(kept);
   }
 
-  /** Nothing yet of a service; empty if the view does not have it. */
+  /** Returns an instance without entries; empty if the service does not exist in the view. */
   static Optional<KeptOutput> none(SwarmView view, ServiceId service) {
     return view.service(service)
         .map(found -> new KeptOutput(service, found.createdIndex(), Instant.EPOCH, List.of()));
@@ -78,7 +77,7 @@ public record KeptOutput(
     return time.isAfter(removedUntil) ? new KeptOutput(service, created, time, entries) : this;
   }
 
-  /** Removes all up to now, also what a leader with a faster clock has added. */
+  /** Removes all entries, even future-dated ones from a leader whose clock is ahead. */
   KeptOutput emptied(Instant now) {
     return withoutUntil(now).withoutUntil(entries.isEmpty() ? now : time(entries.getFirst()));
   }
@@ -94,7 +93,7 @@ public record KeptOutput(
         service, created, removedUntil, Stream.concat(entries.stream(), Stream.of(added)).toList());
   }
 
-  /** Whether the output of this failure is missing, and would be among the latest. */
+  /** Whether this failure's output is missing, and is recent enough to be stored. */
   boolean lacks(Failure failure) {
     return failure.time().isAfter(removedUntil)
         && entries.stream()

@@ -20,16 +20,15 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The last output of failed tasks on one manager. Each manager has a copy, and deletes that of a
- * removed service by itself; all else is the leader's work. Thread-safe.
+ * Stores the last log lines of failed tasks. Each manager has a replica, and deletes the output of
+ * removed services itself; the leader does all other work. Thread-safe.
  */
 public final class LastOutput implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(LastOutput.class);
 
-  /** A new leader takes requests a moment before its duties run. */
+  /** A new leader accepts requests shortly before it calls {@link #lead}, so requests wait. */
   private static final Duration BEGINNING = Duration.ofSeconds(5);
 
-  /** What it needs of the manager. */
   public record Context(
       NodeId self,
       LiveView view,
@@ -38,23 +37,18 @@ public final class LastOutput implements AutoCloseable {
       OutputSettings settings,
       InstantSource clock) {}
 
-  /**
-   * What is kept of a service.
-   *
-   * @param off why nothing is kept; empty if output is kept
-   * @param entries the newest first
-   */
+  /** A service's stored output, newest first, or the reason why storing it is disabled. */
   public record Shown(Optional<String> off, List<KeptOutput.Entry> entries) {}
 
   /**
    * The result of a removal.
    *
-   * @param tasks of how many there was output
-   * @param pending the managers that did not answer; they remove it when they are back
+   * @param tasks how many tasks' output was removed
+   * @param pending the managers that did not respond; they remove the output when they are back
    */
   public record Removed(int tasks, List<NodeId> pending) {}
 
-  /** This manager does not lead, or does not reach a majority. */
+  /** This manager is not the leader, or cannot reach a majority of the managers. */
   public static final class Unavailable extends RuntimeException {
     private static final long serialVersionUID = 1;
 
@@ -68,7 +62,7 @@ public final class LastOutput implements AutoCloseable {
   private final ViewListener removals = this::follow;
   private volatile @Nullable OutputTerm term;
 
-  /** Opens this manager's copy; does not block. */
+  /** Opens this manager's replica; does not block. */
   public LastOutput(Context context, OutputFiles files) {
     this.context = context;
     this.store = new OutputStore(files, context.view()::current);
@@ -80,11 +74,7 @@ public final class LastOutput implements AutoCloseable {
     return store;
   }
 
-  /**
-   * Begins the leader's work, and returns what ends it.
-   *
-   * @param failed gets a failure after which the work must begin again
-   */
+  /** Starts the leader's work and returns its stop action. After a failure, call it again. */
   public Runnable lead(Consumer<Throwable> failed) {
     OutputTerm begun = new OutputTerm(context, store, failed);
     begun.begin(failed);
@@ -92,14 +82,14 @@ public final class LastOutput implements AutoCloseable {
     return begun::end;
   }
 
-  /** Returns what is kept of a service. Blocks, and throws {@link Unavailable}. */
+  /** Returns a service's stored output. Blocks, and may throw {@link Unavailable}. */
   public Shown show(ServiceId service) {
     return leading().show(service);
   }
 
   /**
-   * Removes all that is kept of a service, and returns when most managers have done so. Throws
-   * {@link Unavailable}.
+   * Removes a service's stored output, and returns once a majority of the managers has done so. May
+   * throw {@link Unavailable}.
    */
   public Removed remove(ServiceId service) {
     return leading().remove(service);

@@ -20,15 +20,15 @@ import java.util.function.Consumer;
 import java.util.function.Predicate;
 
 /**
- * Fetches the output of failed tasks from their nodes, during one term of the leader. A service has
- * a thread while its tasks fail, which writes at most once a second and skips the failures that
- * would not be kept anyway. Thread-safe.
+ * Fetches the output of failed tasks from their nodes, for the duration of one leader term. Each
+ * service with failing tasks gets a thread, which writes at most once a second and skips failures
+ * that are too old to be stored. Thread-safe.
  */
 final class OutputCollector {
   private static final Duration ANSWER = Duration.ofSeconds(15);
   private static final Duration PAUSE = Duration.ofSeconds(1);
 
-  /** Enough for nodes to connect to a new leader. One that was down is asked when it is back. */
+  /** Enough for nodes to connect to a new leader. A node that was down is retried on its return. */
   private static final int ATTEMPTS = 30;
 
   private final OutputStore store;
@@ -37,7 +37,7 @@ final class OutputCollector {
   private final Consumer<ServiceId> changed;
   private final Consumer<Throwable> failed;
 
-  /** The failures to fetch, the newest first, with the attempts so far. */
+  /** The failures whose output is to be fetched, newest first, with the attempts so far. */
   private final Map<ServiceId, NavigableMap<Failure, Integer>> waiting = new HashMap<>();
 
   private boolean ended;
@@ -55,7 +55,7 @@ final class OutputCollector {
     this.failed = failed;
   }
 
-  /** Does not block. */
+  /** Queues a failure for fetching; does not block. */
   synchronized void add(ServiceId service, Failure failure) {
     NavigableMap<Failure, Integer> due = waiting.get(service);
     if (due == null) {
@@ -68,7 +68,7 @@ final class OutputCollector {
     }
     due.put(failure, 0);
     if (due.size() > KeptOutput.LATEST + 1) {
-      due.remove(due.lowerKey(due.lastKey())); // The oldest may have begun the series.
+      due.remove(due.lowerKey(due.lastKey())); // Keeps the oldest, which may begin a series.
     }
   }
 
@@ -118,7 +118,7 @@ final class OutputCollector {
     return kept;
   }
 
-  /** Whether a failure up to this time has not been asked for yet. */
+  /** Whether a failure up to the given time is still waiting for its first attempt. */
   synchronized boolean isFetching(ServiceId service, Instant until) {
     NavigableMap<Failure, Integer> due = waiting.get(service);
     return due != null

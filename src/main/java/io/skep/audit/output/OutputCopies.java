@@ -17,25 +17,25 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps the copies of all managers equal during one term of the leader. It compares them once, and
- * then passes on each change. Each other manager has a thread, so that one that is away delays
- * nobody. Thread-safe.
+ * Replicates the stored output of failed tasks to the other managers, for the duration of one
+ * leader term. It compares the copies once, and then forwards each change. Each other manager gets
+ * its own thread, so that an unreachable one delays no other. Thread-safe.
  */
 final class OutputCopies {
   private static final Logger LOG = LoggerFactory.getLogger(OutputCopies.class);
   private static final Duration RETRY = Duration.ofSeconds(2);
 
-  /** How long a removal waits for a manager that is not needed for a majority. */
+  /** How long to wait for the remaining managers once a majority has a change. */
   private static final Duration FOR_ALL = Duration.ofSeconds(3);
 
   /** The state of another manager's copy. Guarded by the enclosing object. */
   private static final class Copy {
     final String address;
 
-    /** The services that may differ, each with the number of its latest change. */
+    /** The services whose output may differ, each with the number of its latest change. */
     final Map<ServiceId, Long> behind = new HashMap<>();
 
-    /** Whether this manager has learned all that the copy had when the term began. */
+    /** Whether the copy's content from before this term has been merged into the leader's. */
     boolean learned;
 
     boolean dropped;
@@ -75,22 +75,22 @@ final class OutputCopies {
     notifyAll();
   }
 
-  /** Passes on a change of this manager's copy. */
+  /** Schedules the replication of a local change. */
   synchronized void changed(ServiceId service) {
     changes++;
     copies.values().forEach(copy -> copy.behind.put(service, changes));
     notifyAll();
   }
 
-  /** Waits until a majority is merged into this copy, which then has every removal. */
+  /** Waits until a majority's copies are merged into the local one, which then has all removals. */
   synchronized boolean awaitLearned(Duration limit) {
     return await(limit, () -> isMajority(copies.values().stream().filter(copy -> copy.learned)));
   }
 
   /**
-   * Waits until a majority has this manager's copy of a service, and briefly for the others.
+   * Waits until a majority has the local output of a service, and then briefly for the others.
    *
-   * @return the managers that do not have it; empty if there is no majority within the limit
+   * @return the managers that do not have it; empty if no majority is reached in time
    */
   synchronized Optional<List<NodeId>> awaitSpread(ServiceId service, Duration limit) {
     if (!await(limit, () -> isMajority(copies.values().stream().filter(it -> it.has(service))))) {
@@ -129,7 +129,7 @@ final class OutputCopies {
         idle(copy);
       } catch (CompletionException | UncheckedIOException e) {
         LOG.debug("cannot exchange last output with {}: {}", copy.address, e.toString());
-        compared = false; // It may come back with another disk.
+        compared = false; // The manager may come back with a different disk.
         var _ = await(RETRY, () -> copy.dropped);
       }
     }
@@ -173,7 +173,7 @@ final class OutputCopies {
     return ended || copy.dropped;
   }
 
-  /** Returns false if the limit or the term is over first. */
+  /** Waits for a condition. Returns false on a timeout, or if the term has ended. */
   private synchronized boolean await(Duration limit, BooleanSupplier condition) {
     long deadline = System.nanoTime() + limit.toNanos();
     try {

@@ -24,8 +24,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A manager's directory of last output: one file for each service, encrypted with the swarm's
- * cipher. Content that is replaced or deleted is overwritten. Not thread-safe.
+ * Stores the last log lines of failed tasks on a manager's disk: one file per service, encrypted
+ * with the swarm's cipher. Replaced or deleted content is overwritten with zeros. Not thread-safe.
  */
 public final class OutputFiles {
   private static final Logger LOG = LoggerFactory.getLogger(OutputFiles.class);
@@ -33,18 +33,16 @@ public final class OutputFiles {
   private final Path folder;
   private final SecretCipher cipher;
 
-  /** The files in the directory of this swarm. */
   public OutputFiles(Path swarm, SecretCipher cipher) {
     this.folder = folder(swarm);
     this.cipher = cipher;
   }
 
-  /** Where they are in the directory of a swarm. */
   public static Path folder(Path swarm) {
     return swarm.resolve("output");
   }
 
-  /** The encrypted content of all files, for a backup. */
+  /** Returns the encrypted content of all files, for a backup. */
   public List<String> exported() throws IOException {
     List<String> all = new ArrayList<>();
     for (Path file : list()) {
@@ -53,7 +51,7 @@ public final class OutputFiles {
     return all;
   }
 
-  /** Writes what was {@link #exported}, as far as it belongs to this moment of the swarm. */
+  /** Restores a backup from {@link #exported}, without unknown services and later failures. */
   public void restore(List<String> exported, SwarmView view, Instant moment) throws IOException {
     for (KeptOutput kept : exported.stream().flatMap(text -> open(text).stream()).toList()) {
       if (view.service(kept.service()).isPresent()) {
@@ -69,7 +67,7 @@ public final class OutputFiles {
     }
   }
 
-  /** The services that have a file. Deletes other files, such as those that a crash has left. */
+  /** Returns the services that have a file. Deletes other files, such as leftovers of a crash. */
   List<ServiceId> services() throws IOException {
     List<ServiceId> services = new ArrayList<>();
     for (Path file : list()) {
@@ -147,13 +145,13 @@ public final class OutputFiles {
     }
   }
 
-  /** Damaged content counts as missing: the other managers have copies. */
+  /** Decrypts a file. Damaged content counts as missing, since the other managers have copies. */
   private Optional<KeptOutput> open(String sealed) {
     try {
       return Optional.of(
           StoredJson.MAPPER.readValue(cipher.open(new Sealed(sealed)), KeptOutput.class));
     } catch (JsonProcessingException | IllegalStateException | IllegalArgumentException e) {
-      // The message could quote the output.
+      // Logs only the exception's type, because its message could quote task output.
       LOG.warn("ignored a damaged file for {}: {}", folder, e.getClass().getSimpleName());
       return Optional.empty();
     }

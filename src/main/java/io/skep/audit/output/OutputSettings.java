@@ -9,7 +9,7 @@ import java.time.Duration;
 import java.util.Optional;
 
 /**
- * Settings of {@code skep.last-output}.
+ * The settings under {@code skep.last-output}, for storing the last log lines of failed tasks.
  *
  * @param age how long output is kept after a failure
  */
@@ -19,7 +19,7 @@ public record OutputSettings(boolean enabled, Duration age) {
         skep.getBoolean("last-output.enabled"), skep.getDuration("last-output.age"));
   }
 
-  /** Why no output of a service is kept; empty if it is. */
+  /** Returns why a service's output is not stored; empty if it is. */
   Optional<String> off(SwarmView view, ServiceId service) {
     if (!view.allows(Feature.LAST_OUTPUT)) {
       return Optional.of("no output is kept until you run 'skep upgrade finish'");

@@ -16,13 +16,14 @@ import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 
 /**
- * This manager's copy of the last output. Only a summary of each service is in memory. Thread-safe;
- * methods that touch the disk block, and throw {@link UncheckedIOException}.
+ * This manager's replica of the last log lines of failed tasks. Only a summary per service is in
+ * memory. Thread-safe; methods that access the disk block, and throw {@link UncheckedIOException}.
  */
 public final class OutputStore {
   /**
-   * What is known of a file without reading it.
+   * The in-memory summary of a service's file.
    *
+   * @param created the log index of the event that created the service
    * @param oldest the time of its oldest failure; empty if it has none
    */
   record Summary(long created, String digest, Optional<Instant> oldest) {}
@@ -38,32 +39,32 @@ public final class OutputStore {
     this.view = view;
   }
 
-  /** A digest of what this copy has of each service, by the service's id. */
+  /** Returns a digest of each service's stored output, by service id. */
   public synchronized Map<String, String> digests() {
     return summaries().entrySet().stream()
         .collect(Collectors.toMap(each -> each.getKey().value(), each -> each.getValue().digest()));
   }
 
-  /** Adds what another manager has of a service, and returns the result. */
+  /** Merges another manager's output of a service into this replica, and returns the result. */
   public synchronized KeptOutput merge(KeptOutput other) {
     KeptOutput merged = read(other.service()).map(own -> own.merge(other)).orElse(other);
     var _ = write(merged);
     return merged;
   }
 
-  /** The encrypted content, for a backup. */
+  /** Returns the encrypted content, for a backup. */
   public synchronized List<String> exported() {
     return onDisk(files::exported);
   }
 
-  /** What is kept of a service, perhaps nothing; empty if the service is not known. */
+  /** Returns a service's stored output, which may have no entries; empty for an unknown service. */
   synchronized Optional<KeptOutput> read(ServiceId service) {
     Optional<KeptOutput> stored =
         summaries().containsKey(service) ? onDisk(() -> files.read(service)) : Optional.empty();
     return stored.or(() -> KeptOutput.none(view.get(), service));
   }
 
-  /** Changes what is kept of a service; returns whether it is different now. */
+  /** Updates a service's stored output, and returns whether it changed. */
   synchronized boolean change(ServiceId service, UnaryOperator<KeptOutput> change) {
     return read(service).map(change).map(this::write).orElse(false);
   }
@@ -78,7 +79,6 @@ public final class OutputStore {
     return summaries;
   }
 
-  /** Deletes the files of removed services. */
   synchronized void sweep() {
     for (Map.Entry<ServiceId, Summary> each : Map.copyOf(summaries()).entrySet()) {
       if (!closed && isRemoved(each.getKey(), each.getValue().created())) {
@@ -93,7 +93,7 @@ public final class OutputStore {
     }
   }
 
-  /** After this, no file changes: the directory may be deleted. */
+  /** Prevents further writes, so that the directory can be deleted. */
   synchronized void close() {
     closed = true;
   }
@@ -118,8 +118,8 @@ public final class OutputStore {
   }
 
   /**
-   * A view that is behind lacks a new service, too. What explains a failed deployment stays with
-   * it.
+   * Whether a service's output can be deleted. The view must have reached the service's creation,
+   * because a lagging view lacks new services too. Output that explains a failed deployment stays.
    */
   private boolean isRemoved(ServiceId service, long created) {
     SwarmView now = view.get();

@@ -21,7 +21,10 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 
-/** What the leader does about last output during one term. Thread-safe. */
+/**
+ * The leader's work on the stored output of failed tasks during one Raft term: it collects the
+ * output, replicates it to the other managers, expires it, and serves requests. Thread-safe.
+ */
 final class OutputTerm implements ViewListener {
   private static final Duration MAJORITY = Duration.ofSeconds(10);
   private static final Duration EXPIRY = Duration.ofHours(1);
@@ -163,7 +166,7 @@ final class OutputTerm implements ViewListener {
     }
   }
 
-  /** Removes output that is too old or switched off. */
+  /** Until the term ends, removes output that has expired or whose storage was disabled. */
   private void tidy() {
     var _ = copies.awaitLearned(MAJORITY);
     try {

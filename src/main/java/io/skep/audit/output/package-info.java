@@ -1,4 +1,4 @@
-/** The last output of failed tasks, which managers keep beside the log; see decision 0036. */
+/** Stores the last log lines of failed tasks on the managers, outside the event log. */
 @NullMarked
 package io.skep.audit.output;
 

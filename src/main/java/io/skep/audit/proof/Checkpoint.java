@@ -3,20 +3,15 @@ package io.skep.audit.proof;
 import java.util.List;
 
 /**
- * What is signed of a tree, as in C2SP {@code tlog-checkpoint}.
+ * The head of a Merkle tree, which is what gets signed, as in C2SP {@code tlog-checkpoint}.
  *
- * @param origin names the log
- * @param size how many leaves the tree has
- * @param root its root
+ * @param origin identifies the log
+ * @param size the number of leaves
  */
 public record Checkpoint(String origin, long size, Hash root) {
   private static final int LINES = 3;
 
-  /**
-   * Reads the text of a note.
-   *
-   * @throws IllegalArgumentException if it has another form
-   */
+  /** Parses a note's text; throws {@link IllegalArgumentException} if it is no checkpoint. */
   public static Checkpoint of(SignedNote note) {
     List<String> lines = note.text().lines().toList();
     if (lines.size() < LINES || !lines.get(1).matches("0|[1-9]\\d{0,17}")) {
@@ -26,7 +21,7 @@ public record Checkpoint(String origin, long size, Hash root) {
     return new Checkpoint(lines.getFirst(), Long.parseLong(lines.get(1)), Hash.parse(lines.get(2)));
   }
 
-  /** Returns the note with this checkpoint and the signature of a key. */
+  /** Returns this checkpoint as a note signed with the key. */
   public String signed(SignerKey key) {
     return key.note(text());
   }

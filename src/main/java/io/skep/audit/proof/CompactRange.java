@@ -4,8 +4,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * What is needed of a tree to add leaves to it and to know its root: the hashes of the complete
- * subtrees that it consists of, at most one for each height. Not thread-safe.
+ * The minimal state for appending to a Merkle tree and computing its root: the root hashes
+ * ("peaks") of its maximal complete subtrees, at most one per height. Not thread-safe.
  */
 public final class CompactRange {
   private final List<Hash> peaks;
@@ -16,11 +16,10 @@ public final class CompactRange {
     this.peaks = new ArrayList<>(peaks);
   }
 
-  /** Receives the hashes of complete subtrees. */
   @FunctionalInterface
   public interface Subtrees {
     /**
-     * Called for each leaf, and for each subtree that it completes.
+     * Called for each appended leaf, and for each subtree that the leaf completes.
      *
      * @param height 0 for a leaf
      * @param index of the subtree among those of its height, from 0
@@ -28,17 +27,11 @@ public final class CompactRange {
     void complete(int height, long index, Hash hash);
   }
 
-  /** A tree without leaves. */
   public static CompactRange empty() {
     return new CompactRange(0, List.of());
   }
 
-  /**
-   * A tree that continues an earlier one.
-   *
-   * @param size how many leaves it has
-   * @param peaks the {@link #peaks} of the earlier one
-   */
+  /** Restores a tree from its number of leaves and its {@link #peaks}. */
   public static CompactRange of(long size, List<Hash> peaks) {
     if (size < 0 || peaks.size() != Long.bitCount(size)) {
       throw new IllegalArgumentException(
@@ -48,17 +41,15 @@ public final class CompactRange {
     return new CompactRange(size, peaks);
   }
 
-  /** Returns a copy that changes independently. */
   public CompactRange copy() {
     return new CompactRange(size, peaks);
   }
 
-  /** Adds a leaf. */
   public void append(Hash leaf) {
     append(leaf, (height, index, hash) -> {});
   }
 
-  /** Adds a leaf and reports what it completes, from the leaf upwards. */
+  /** Appends a leaf and reports the subtrees that it completes, from the leaf upwards. */
   public void append(Hash leaf, Subtrees subtrees) {
     Hash hash = leaf;
     int height = 0;
@@ -73,17 +64,15 @@ public final class CompactRange {
     peaks.add(hash);
   }
 
-  /** How many leaves there are. */
   public long size() {
     return size;
   }
 
-  /** The complete subtrees, from the largest, which is the leftmost, to the smallest. */
+  /** Returns the roots of the complete subtrees, from the largest (leftmost) to the smallest. */
   public List<Hash> peaks() {
     return List.copyOf(peaks);
   }
 
-  /** The root of the tree. */
   public Hash root() {
     return peaks.reversed().stream()
         .reduce((right, left) -> Hash.node(left, right))

@@ -4,23 +4,21 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 
-/** The bytes that a witness signs, as in C2SP {@code tlog-cosignature}. Times are in seconds. */
+/**
+ * Builds the message that a witness (a third party) signs to cosign a log checkpoint, as in C2SP
+ * {@code tlog-cosignature}. Times are Unix seconds.
+ */
 final class Cosigned {
   private static final byte[] LABEL = "subtree/v1\n\0".getBytes(StandardCharsets.US_ASCII);
   private static final int LONGEST_NAME = 255;
 
   private Cosigned() {}
 
-  /** For an Ed25519 key. */
   static byte[] text(long time, String note) {
     return ("cosignature/v1\ntime " + time + "\n" + note).getBytes(StandardCharsets.UTF_8);
   }
 
-  /**
-   * For an ML-DSA-44 key.
-   *
-   * @throws IllegalArgumentException if a name is too long for the format
-   */
+  /** Throws {@link IllegalArgumentException} if a name is too long for the format. */
   static byte[] tree(String witness, long time, Checkpoint checkpoint) {
     ByteBuffer out =
         ByteBuffer.allocate(4 * LONGEST_NAME)

@@ -13,18 +13,17 @@ import java.util.HexFormat;
 import java.util.regex.Pattern;
 
 /**
- * What the tree records of an event: a leaf. Everything is in it but the payload, of which it has
- * the SHA-256. So leaves are small and can be shown to everybody, and still prove an event whose
- * payload was deleted.
+ * The Merkle tree leaf of an event: all of its metadata, and the SHA-256 of its payload. Leaves are
+ * therefore small, safe to disclose, and still prove an event whose payload was deleted.
  *
  * @param index in the log, from 1; the leaf's number in the tree is one less
- * @param term in which the event was written
- * @param time when it was written, in milliseconds
+ * @param term the Raft term in which the event was written
+ * @param time when it was written, with millisecond precision
  * @param entity the persistence id
  * @param number the sequence number within the entity
- * @param serializer the id of the serializer of the payload
+ * @param serializer the id of the payload's serializer
  * @param manifest the name and version of the payload's format
- * @param payload SHA-256 of the payload, hex
+ * @param payload the SHA-256 of the payload, in hex
  */
 public record EventRecord(
     long index,
@@ -38,14 +37,14 @@ public record EventRecord(
   private static final JsonFactory JSON = new JsonFactory();
   private static final Pattern DIGEST = Pattern.compile("[0-9a-f]{64}");
 
-  /** The SHA-256 of a payload, hex. */
   public static String digest(byte[] payload) {
     return HexFormat.of().formatHex(Sha256.of(payload));
   }
 
   /**
-   * The leaf: a JSON object with the fields in this order and no spaces. This is what is hashed, so
-   * it must never change for existing events; another form needs another {@code version}.
+   * Encodes the leaf as a JSON object with a fixed field order and no spaces. These bytes are
+   * hashed, so they must never change for existing events; a new encoding needs a new {@code
+   * version}.
    */
   public byte[] toBytes() {
     StringBuilder json = new StringBuilder(256);
@@ -62,11 +61,7 @@ public record EventRecord(
     return json.toString().getBytes(StandardCharsets.UTF_8);
   }
 
-  /**
-   * Reads a leaf.
-   *
-   * @throws IllegalArgumentException if it has another form
-   */
+  /** Parses {@link #toBytes}; throws {@link IllegalArgumentException} for anything else. */
   public static EventRecord parse(byte[] leaf) {
     try (JsonParser in = JSON.createParser(leaf)) {
       require(in.nextToken() == JsonToken.START_OBJECT);
@@ -83,7 +78,7 @@ public record EventRecord(
               text(in, "payload"));
       require(in.nextToken() == JsonToken.END_OBJECT);
       require(DIGEST.matcher(read.payload()).matches());
-      var _ = read.time().toEpochMilli(); // as a journal stores it
+      var _ = read.time().toEpochMilli(); // throws if no journal could store this time
       return read;
     } catch (IOException | DateTimeException | ArithmeticException e) {
       throw new IllegalArgumentException("not an event of version 1", e);

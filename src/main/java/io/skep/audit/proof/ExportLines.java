@@ -9,30 +9,30 @@ import java.util.BitSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The lines of an export, a gzip file of JSON lines.
+ * Encodes an export of the event log: a gzip file of JSON lines that can be verified against the
+ * log's Merkle tree. A tile is a group of 256 hashes, of events (level 0) or of tiles (level 1).
  *
- * <p>The first has the checkpoint and the key. Then come the tiles of level 1 and the partial tile
- * of level 0, which together give the root. The events follow in order; before each 256 of them
- * comes their tile. So each hash is known to be right before it is needed, and a reader can say
- * which event is wrong.
+ * <p>The first line has the signed checkpoint and the key. Then come the tiles of level 1 and the
+ * last, partial tile of level 0, which together yield the root. The events follow in order, every
+ * 256 preceded by their tile. Each hash is thus verified before it is needed, so that a reader can
+ * name the event that is wrong.
  *
- * <p>If the log begins in an archive, the first line also has the peaks of the tree there, and the
- * tiles lack the earlier hashes. Before the tiles come the events from outside of the range that
- * are needed to understand it, and a signature of these.
+ * <p>If older events are archived, the first line also has the subtree roots ("peaks") at the end
+ * of the archive, and the tiles omit the earlier hashes. Before the tiles come the "kept" events,
+ * which lie outside the exported range but are needed to interpret it, and their signature (the
+ * "seal").
  *
- * <p>The tree proves an event with or without its content. So the line of a tile, and the one that
- * signs the events from outside, also sign which of their events have no content. An extension line
- * of the checkpoint says that the file does so; files of releases before 0.5.0 do not. These
- * releases ignore the additions.
+ * <p>The tree proves an event with or without its content. Each tile's line, and the seal,
+ * therefore also sign which of their events have no content (the "gaps"). An extension line of the
+ * checkpoint announces this. Releases before 0.5.0 do not write these additions, and ignore them.
  */
 public final class ExportLines {
-  /** The format and its version. */
   static final String FORMAT = "skep-export/1";
 
   /** The format of an export that begins after an archive. */
   static final String SHORTENED = "skep-export/2";
 
-  /** The name of the events outside of the range, for {@link #gaps}. */
+  /** The group name of the kept events, for {@link #gaps}. */
   public static final String KEPT_GROUP = "kept";
 
   static final String KEPT = "{\"kept\":";
@@ -45,7 +45,7 @@ public final class ExportLines {
   /** The first extension line of the checkpoint, in a file that signs its gaps. */
   static final String SIGNS_GAPS = "skep-export\n";
 
-  /** Begins the extension line with the key of the previous piece. */
+  /** Starts the extension line with the key that signed the previous archive file. */
   static final String SIGNER = "signer ";
 
   private ExportLines() {}
@@ -62,10 +62,10 @@ public final class ExportLines {
   }
 
   /**
-   * Signs which events of a group have no content; returns the empty text if all have theirs.
+   * Returns a signed list of the events in a group that have no content; "" if there are none.
    *
    * @param group the path of a tile, or {@link #KEPT_GROUP}
-   * @param emptied their positions in the group
+   * @param emptied the positions of those events in the group
    */
   public static String gaps(SignerKey key, Hash root, String group, BitSet emptied) {
     return emptied.isEmpty()
@@ -76,12 +76,11 @@ public final class ExportLines {
                 + "\n");
   }
 
-  /** Its second line is no number, so it cannot pass for a checkpoint. */
+  /** The second line is not a number, so the text cannot be mistaken for a checkpoint. */
   static String gapsPrefix(Hash root, String group) {
     return "skep-emptied-events\n" + root + "\n" + group + "\n";
   }
 
-  /** The first line. */
   public static byte[] head(VerifierKey key, String checkpoint, ExportStart start) {
     ObjectNode json =
         PlainJson.MAPPER
@@ -97,16 +96,12 @@ public final class ExportLines {
     return line(json.toString());
   }
 
-  /** The line of an event outside of the range; see {@link #event}. */
+  /** The line of a kept event; see {@link #event}. */
   public static byte[] kept(byte[] leaf, byte @Nullable [] payload) {
     return event(KEPT, leaf, payload);
   }
 
-  /**
-   * The line that signs the events outside of the range, by the root of a tree over just these.
-   *
-   * @param gaps see {@link #gaps}
-   */
+  /** The line that signs the Merkle root of the kept events, and their {@link #gaps}. */
   public static byte[] seal(SignerKey key, long after, Hash root, String gaps) {
     return seal(key.note(sealText(after, root)), gaps);
   }
@@ -115,16 +110,12 @@ public final class ExportLines {
     return line(PlainJson.MAPPER.createObjectNode().put("seal", note), gaps);
   }
 
-  /** Its second line is no number, so it cannot pass for a checkpoint. */
+  /** The second line is not a number, so the text cannot be mistaken for a checkpoint. */
   static String sealText(long after, Hash root) {
     return "skep kept events\nafter " + after + "\n" + root + "\n";
   }
 
-  /**
-   * The line of a tile.
-   *
-   * @param gaps see {@link #gaps}
-   */
+  /** The line of a tile. {@code gaps} is the result of {@link #gaps}. */
   public static byte[] tile(int level, TilePath tile, byte[] hashes, String gaps) {
     return line(
         PlainJson.MAPPER
@@ -134,11 +125,7 @@ public final class ExportLines {
         gaps);
   }
 
-  /**
-   * The line of an event.
-   *
-   * @param payload null if the retention has removed it
-   */
+  /** The line of an event. The payload is null if retention has removed it. */
   public static byte[] event(byte[] leaf, byte @Nullable [] payload) {
     return event(EVENT, leaf, payload);
   }

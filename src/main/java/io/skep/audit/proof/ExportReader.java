@@ -16,44 +16,38 @@ import java.util.zip.GZIPInputStream;
 import java.util.zip.ZipException;
 import org.jspecify.annotations.Nullable;
 
-/** Reads the lines of an export, see {@link ExportLines}, without judging them. */
+/** Parses the lines of an event log export (see {@link ExportLines}), without verifying them. */
 final class ExportReader {
   private static final int GZIP = 0x1f;
 
-  /** A tile has 11,000 characters. As a tree, JSON needs many times the memory of its text. */
+  /** Bounds the memory for parsing a non-event line. A line of hashes has 11,000 characters. */
   private static final int LONGEST_OTHER = 1 << 20;
 
-  /** Latin-1 keeps each byte, so that a line can be hashed as it is in the file. */
+  /** Decodes as Latin-1, which preserves each byte, so that a line hashes as it is in the file. */
   private final BufferedReader in;
 
-  /** Whether gzip was undone, as browsers do. An editor may have saved the text since. */
+  /** Whether the file is plain text. Browsers decompress it, and editors may then re-encode it. */
   private final boolean unpacked;
 
   private long events;
 
-  /** A line of the file. */
   sealed interface Line {}
 
-  /**
-   * An event.
-   *
-   * @param leaf as it is in the tree
-   * @param payload null if the retention has removed it
-   */
+  /** An event: its Merkle tree leaf, and its payload unless retention has removed it. */
   record Event(byte[] leaf, byte @Nullable [] payload) implements Line {}
 
-  /** An event from outside of the range. */
+  /** An event outside the exported range, included because later events depend on it. */
   record Kept(Event event) implements Line {}
 
-  /** Any other line. */
+  /** Any other line: the header, a tile of hashes or a signature. */
   record Other(JsonNode json, String text) implements Line {
-    /** Whether it is exactly this line, with nothing added. */
+    /** Whether this line equals the given bytes exactly, with no extra fields. */
     boolean is(byte[] line) {
       return Arrays.equals(bytes(text + "\n"), line);
     }
   }
 
-  /** There are no more lines, or none that can be read. */
+  /** The end of the file, or a line that cannot be parsed. */
   enum None implements Line {
     END,
     UNREADABLE
@@ -89,11 +83,7 @@ final class ExportReader {
     }
   }
 
-  /**
-   * Reads the next line.
-   *
-   * @throws ForgedException if the file cannot be unpacked any further
-   */
+  /** Reads the next line. Throws {@link ForgedException} if the file is damaged or truncated. */
   Line next() throws IOException, ForgedException {
     try {
       String line = unpacked ? savedLine() : in.readLine();
@@ -114,7 +104,7 @@ final class ExportReader {
         : new String(line.strip().getBytes(StandardCharsets.UTF_8), StandardCharsets.ISO_8859_1);
   }
 
-  /** Tells that the events begin after this index, for messages. */
+  /** Sets the index after which the file's events start, for error messages. */
   void startAfter(long index) {
     events = index;
   }
@@ -159,7 +149,7 @@ final class ExportReader {
       throw new IllegalArgumentException("not an event");
     }
     byte[] content = Base64.getDecoder().decode(bytes(line.substring(payload, end)));
-    // The decoder ignores the padding and the spare bits of the last character.
+    // Rejects non-canonical base64, because the decoder ignores padding and spare trailing bits.
     byte[] tail = Arrays.copyOfRange(content, content.length / 3 * 3, content.length);
     if (!line.endsWith(Base64.getEncoder().encodeToString(tail) + ExportLines.END)) {
       throw new IllegalArgumentException("not the usual base64");

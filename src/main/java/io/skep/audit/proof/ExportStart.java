@@ -3,11 +3,11 @@ package io.skep.audit.proof;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Where an export begins whose earlier events are in an archive.
+ * The point at which a log export starts, if the events before it are in the archive.
  *
- * @param tree the tree over those events; it must not be changed
- * @param piece the name of the archive's file that ends with them; empty if there are none
- * @param signer the key that has signed that file; null if a release before 0.5.0 took part
+ * @param tree the Merkle tree over the archived events; must not be modified
+ * @param piece the name of the last archive file before the export; empty if there is none
+ * @param signer the key that signed that file; null if a release before 0.5.0 wrote either file
  */
 public record ExportStart(CompactRange tree, String piece, @Nullable VerifierKey signer) {
   /** The start of an export with all events. */

@@ -17,8 +17,11 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Verifies every event of an export, and that all of them together are what was signed. Needs 32
- * bytes of memory for each 256 events.
+ * Verifies each event of a log export against the signed Merkle root. Needs 32 bytes of memory per
+ * 256 events.
+ *
+ * <p>{@link ExportLines} describes the format. A tile is a group of 256 hashes, "gaps" are events
+ * whose content is missing, and "kept" events are repeated from outside the exported range.
  */
 public final class ExportVerifier {
   private final ExportReader in;
@@ -28,10 +31,10 @@ public final class ExportVerifier {
   private final ExportStart start;
   private final CompactRange tree;
 
-  /** The hash of each 256 events from the start on. */
+  /** The root hash of each full tile of 256 events in the file. */
   private final List<Hash> blocks = new ArrayList<>();
 
-  /** The hashes of the last events, which are fewer than 256. */
+  /** The hashes of the last events, which do not fill a tile. */
   private Tile rest = new Tile("", List.of(), "");
 
   /** Whether the file signs which events have no content, as all do from 0.5.0 on. */
@@ -41,42 +44,34 @@ public final class ExportVerifier {
   private Gaps gaps = Gaps.NONE;
   private long emptied;
 
-  /**
-   * The line of a tile.
-   *
-   * @param gaps see {@link ExportLines#gaps}
-   */
+  /** The line of a tile, with its signed list of {@linkplain ExportLines#gaps gaps}. */
   private record Tile(String name, List<Hash> hashes, String gaps) {}
 
-  /** Is told how far the work is. */
+  /** Receives progress reports and the verified events. */
   @FunctionalInterface
   public interface Progress {
-    /** Called at least once for each 256 events. */
+    /** Called at least once per 256 events. */
     void verified(long events, long size);
 
-    /** Called for each event that is right. */
+    /** Called for each event that has passed verification. */
     default void event(EventRecord event, Hash leaf) {}
 
-    /** Called for each event from outside of the range, which only its signer vouches for. */
+    /** Called for each kept event, which only the file's signature proves, not the tree. */
     default void kept(EventRecord event, Hash leaf) {}
   }
 
-  /**
-   * What was known of the log before.
-   *
-   * @param name for messages
-   */
+  /** A checkpoint of the log that was obtained earlier. The name is for error messages. */
   public record Earlier(String name, Checkpoint checkpoint) {}
 
   /**
-   * The result if all is right.
+   * The result of a successful verification.
    *
-   * @param signers the keys that have signed it, of those that were given
+   * @param signers those of the trusted keys that have signed the file
    * @param last when the last event was written; null if there are no events
    * @param emptied how many events have no content
-   * @param start what the events before the file must be; they are not verified
+   * @param start what the file claims about the events before it, which are not verified
    * @param signsGaps whether the signers have signed which events have no content
-   * @param gaps all of the file; see {@link #unsignedGaps}
+   * @param gaps all gaps of the file; see {@link #unsignedGaps}
    */
   public record Verified(
       Checkpoint checkpoint,
@@ -86,15 +81,11 @@ public final class ExportVerifier {
       ExportStart start,
       boolean signsGaps,
       Gaps gaps) {
-    /** Copies the list. */
     public Verified {
       signers = List.copyOf(signers);
     }
 
-    /**
-     * Returns the gaps for which the retention must still {@linkplain Gaps#requireRecorded
-     * account}.
-     */
+    /** Returns the gaps that must still pass {@link Gaps#requireRecorded}. */
     public Gaps unsignedGaps() {
       return signsGaps ? gaps.signed() : gaps;
     }
@@ -163,14 +154,14 @@ public final class ExportVerifier {
   }
 
   /**
-   * Verifies an export up to its end, except for its {@link Verified#unsignedGaps}, for which a
-   * later file may account.
+   * Verifies a complete export, except for its {@link Verified#unsignedGaps}, which a later file
+   * may account for.
    *
-   * @param keys that are trusted; if there are none, the key in the file, which only shows that the
-   *     file is complete and was not damaged
-   * @param earlier must be the beginning of the same log; null for none. It is not compared if it
-   *     ends before the {@linkplain Verified#start start}
-   * @throws ForgedException with the first thing that is wrong
+   * @param keys the trusted keys. If empty, the file's own key is used, which only proves that the
+   *     file is complete and undamaged
+   * @param earlier must be a prefix of the same log; null for none. It is ignored if it ends before
+   *     the file's {@linkplain Verified#start start}
+   * @throws ForgedException with the first problem found
    */
   public static Verified verify(
       InputStream file, List<VerifierKey> keys, @Nullable Earlier earlier, Progress progress)
@@ -206,7 +197,7 @@ public final class ExportVerifier {
       for (; line instanceof ExportReader.Kept(Event event); line = in.next()) {
         EventRecord leaf = EventRecord.parse(event.leaf());
         requireContent(event, leaf);
-        // No piece can confirm a later event, so it must not account for a gap.
+        // No archive file can confirm a kept event after the range, so it must not excuse a gap.
         if (leaf.index() <= start.after() || event.payload() == null) {
           gaps = gaps.with(leaf, event.payload(), false);
         }
@@ -295,7 +286,7 @@ public final class ExportVerifier {
     }
   }
 
-  /** Reads the tiles before the first event and returns the root that they have together. */
+  /** Reads the tiles before the first event, and returns the Merkle root that they yield. */
   private Hash readTrunk() throws IOException, ForgedException {
     long full = signed.size() / TilePath.WIDTH;
     long first = start.after() / TilePath.WIDTH;
@@ -334,7 +325,7 @@ public final class ExportVerifier {
     throw new ForgedException("tile " + name + " was changed or removed");
   }
 
-  /** The hashes of the next events. */
+  /** Returns the expected hashes of the next tile of events. */
   private Tile expected(boolean isSound) throws IOException, ForgedException {
     int block = (int) ((tree.size() - start.after()) / TilePath.WIDTH);
     if (block == blocks.size()) {
@@ -374,7 +365,7 @@ public final class ExportVerifier {
     }
   }
 
-  /** Says what happened to an event, as far as the next line shows it. */
+  /** Describes how an event was tampered with, as far as the following line reveals it. */
   private String difference(long index, Line found, Hash expected)
       throws IOException, ForgedException {
     if (found == None.END) {
@@ -399,8 +390,8 @@ public final class ExportVerifier {
   }
 
   /**
-   * Returns the index of the first event that differs between two exports; empty if one begins with
-   * all events of the other. Does not verify them.
+   * Returns the index of the first event that differs between two exports; empty if one is a prefix
+   * of the other. Does not verify them.
    */
   public static OptionalLong firstDifference(InputStream one, InputStream other)
       throws IOException, ForgedException {

@@ -6,18 +6,18 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An event of an export.
+ * An event read from a log export.
  *
- * @param payload its content as the journal stores it; null if the retention has removed it
+ * @param payload its content as the journal stores it; null if retention has removed it
  */
 @SuppressWarnings("ArrayRecordComponent") // instances are never compared
 public record ExportedEvent(EventRecord event, byte @Nullable [] payload) {
   /**
-   * Reads all events in the order of the file, also those from outside of its range, without
-   * verifying them.
+   * Reads all events in file order, including those that the export repeats from outside its index
+   * range. Does not verify them.
    *
    * @throws ForgedException if the file is damaged
-   * @throws IllegalArgumentException if an event has another form
+   * @throws IllegalArgumentException if an event is malformed
    */
   public static void readAll(InputStream file, Consumer<ExportedEvent> reader)
       throws IOException, ForgedException {

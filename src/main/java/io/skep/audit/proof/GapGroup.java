@@ -5,7 +5,10 @@ import java.util.Base64;
 import java.util.BitSet;
 import java.util.List;
 
-/** The events of a tile, or those from outside of a file's range, and which of them are blank. */
+/**
+ * Checks that the events without content ("gaps") in a section of a log export match the section's
+ * signed list. A section is a tile of 256 events, or the events from outside the exported range.
+ */
 final class GapGroup {
   private final String name;
   private final List<Long> indexes = new ArrayList<>();
@@ -20,11 +23,7 @@ final class GapGroup {
     indexes.add(index);
   }
 
-  /**
-   * Throws unless exactly the events that a signer has listed are blank.
-   *
-   * @param gaps see {@link ExportLines#gaps}
-   */
+  /** Throws unless the {@linkplain ExportLines#gaps signed list} matches the actual gaps. */
   void requireSigned(String gaps, Hash root, List<VerifierKey> signers) throws ForgedException {
     BitSet differing = listed(gaps, root, signers);
     differing.xor(blank);

@@ -7,34 +7,36 @@ import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The events without content in some files, and the newest record of the retention in them. In
- * files that do not sign their gaps, only that record can account for a gap.
+ * Counts the events without content ("gaps") in log exports, and tracks the newest retention event,
+ * which states how much content was removed. In files that do not sign their gaps, only that event
+ * distinguishes legitimate removal from tampering.
  *
  * @param events how many events of services, tasks and other objects have no content
- * @param last the index of the last of them, also of those from outside of a file's range
- * @param lastRecord the index of the last record of the retention that has no content
+ * @param last the highest index of such an event, even if it is outside a file's range
+ * @param lastRecord the index of the last retention event that itself has no content
  * @param refusals how many refused commands have no content; no event records their removal
+ * @param removal the newest retention event
  */
 public record Gaps(long events, long last, long lastRecord, long refusals, Removal removal) {
-  /** No gaps and no record. */
   public static final Gaps NONE = new Gaps(0, 0, 0, 0, new Removal(0, 0, 0));
 
   private static final String RECORDS = EntityKind.HISTORY.persistenceId("swarm");
 
   /**
-   * An event {@code history-removed}.
+   * A retention event, {@code history-removed}.
    *
    * @param at its own index
-   * @param horizon the last event that may have lost its content
-   * @param events how many have, since the swarm began
+   * @param horizon the index of the last event that may have lost its content
+   * @param events how many events have lost their content since the swarm was created
    */
   public record Removal(long at, long horizon, long events) {}
 
   /**
-   * Returns them with one more event, whose content must be verified already.
+   * Returns these gaps updated with one more event, whose content must already be verified.
    *
-   * @param counts false for an event from outside of a file's range, which another file has too
-   * @throws ForgedException if it has no content, and the retention never removes that
+   * @param counts false for an event from outside a file's range, which another file counts
+   * @throws ForgedException if the event has no content, but is of a kind that retention never
+   *     empties
    */
   Gaps with(EventRecord event, byte @Nullable [] payload, boolean counts) throws ForgedException {
     long index = event.index();
@@ -68,7 +70,6 @@ public record Gaps(long events, long last, long lastRecord, long refusals, Remov
     }
   }
 
-  /** Returns the gaps of these files and of others together. */
   public Gaps plus(Gaps other) {
     return new Gaps(
         events + other.events,
@@ -78,12 +79,12 @@ public record Gaps(long events, long last, long lastRecord, long refusals, Remov
         removal.at() >= other.removal.at() ? removal : other.removal);
   }
 
-  /** Returns only the record, for files whose gaps a trusted key has signed. */
+  /** Keeps only the retention event; for files whose gaps a trusted key has signed. */
   public Gaps signed() {
     return new Gaps(0, 0, 0, 0, removal);
   }
 
-  /** Throws unless the newest record of the retention accounts for all gaps but refusals. */
+  /** Throws unless the newest retention event accounts for all gaps other than refusals. */
   public void requireRecorded() throws ForgedException {
     if (lastRecord > 0 && lastRecord >= removal.at()) {
       throw new ForgedException(

@@ -8,9 +8,8 @@ import java.util.Arrays;
 import java.util.Base64;
 import java.util.List;
 
-/** A SHA-256 hash in the tree. Leaves and inner nodes are hashed as in RFC 9162, section 2.1.1. */
+/** A SHA-256 hash in the Merkle tree. Leaves and nodes are hashed as in RFC 9162, section 2.1.1. */
 public final class Hash {
-  /** The length in bytes. */
   public static final int BYTES = 32;
 
   /** The root of a tree without leaves. */
@@ -25,7 +24,7 @@ public final class Hash {
     this.bytes = bytes;
   }
 
-  /** The hashes in a tile, which follow each other without anything in between. */
+  /** Splits concatenated hashes. */
   public static List<Hash> all(byte[] tile) {
     List<Hash> all = new ArrayList<>(tile.length / BYTES);
     for (int at = 0; at < tile.length; at += BYTES) {
@@ -41,11 +40,7 @@ public final class Hash {
     return tree.root();
   }
 
-  /**
-   * Reads what {@link #toString} returns.
-   *
-   * @throws IllegalArgumentException if it is not base64 of 32 bytes
-   */
+  /** Parses 32 bytes in base64; throws {@link IllegalArgumentException} for anything else. */
   public static Hash parse(String base64) {
     byte[] bytes = Base64.getDecoder().decode(base64);
     if (bytes.length != BYTES) {
@@ -55,14 +50,12 @@ public final class Hash {
     return new Hash(bytes);
   }
 
-  /** The hash of a leaf. */
   public static Hash leaf(byte[] entry) {
     MessageDigest digest = Sha256.newDigest();
     digest.update(LEAF);
     return new Hash(digest.digest(entry));
   }
 
-  /** The hash of an inner node. */
   public static Hash node(Hash left, Hash right) {
     MessageDigest digest = Sha256.newDigest();
     digest.update(NODE);
@@ -70,7 +63,6 @@ public final class Hash {
     return new Hash(digest.digest(right.bytes));
   }
 
-  /** The bytes, which are copied. */
   public byte[] bytes() {
     return bytes.clone();
   }

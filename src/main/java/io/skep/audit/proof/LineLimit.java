@@ -3,7 +3,7 @@ package io.skep.audit.proof;
 import java.io.IOException;
 import java.io.Reader;
 
-/** Stops at a line that no export has. A small compressed file can hold one of any length. */
+/** A reader that fails on overlong lines, since a small gzip file can hold a line of any length. */
 final class LineLimit extends Reader {
   /** In characters. No journal stores an event above 16 MiB, which base64 makes a third longer. */
   static final int LONGEST = 24 << 20;
@@ -11,7 +11,6 @@ final class LineLimit extends Reader {
   private final Reader in;
   private long length;
 
-  /** A line is longer than {@link #LONGEST}. */
   static final class ExceededException extends IOException {
     private ExceededException() {
       super("a line is too long (expected: <= " + LONGEST + " characters)");

@@ -3,7 +3,7 @@ package io.skep.audit.proof;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Makes the proofs of RFC 9162, sections 2.1.3 and 2.1.4. Leaves count from 0. */
+/** Builds the Merkle proofs of RFC 9162, sections 2.1.3 and 2.1.4. Leaves count from 0. */
 public final class MerkleProof {
   private final SubtreeHashes hashes;
   private final List<Hash> proof = new ArrayList<>();
@@ -22,10 +22,7 @@ public final class MerkleProof {
     return made.proof;
   }
 
-  /**
-   * Proves that the tree of the size {@code to} begins with the leaves of that of size {@code
-   * from}.
-   */
+  /** Proves that the tree of size {@code from} is a prefix of the tree of size {@code to}. */
   public static List<Hash> consistency(long from, long to, SubtreeHashes hashes) {
     if (from < 0 || from > to) {
       throw new IllegalArgumentException("size: " + from + " (expected: 0 to " + to + ")");
@@ -51,9 +48,7 @@ public final class MerkleProof {
     }
   }
 
-  /**
-   * @param known whether the verifier knows the root of what begins at {@code start}
-   */
+  /** SUBPROOF of the RFC. {@code known} is its flag b: the verifier has this subtree's root. */
   private void connect(long from, long start, long end, boolean known) {
     if (from == end) {
       if (!known) {

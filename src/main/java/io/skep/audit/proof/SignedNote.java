@@ -17,23 +17,17 @@ public record SignedNote(String text, List<Line> signatures) {
 
   private static final String BETWEEN = "\n\n";
 
-  /**
-   * A signature.
-   *
-   * @param name whose it is
-   * @param id of the key
-   */
+  /** A signature line, with the name and the ID of the signer's key. */
   public record Line(String name, int id, byte[] signature) {}
 
-  /** Copies the list. */
   public SignedNote {
     signatures = List.copyOf(signatures);
   }
 
   /**
-   * Reads a note; its signatures are not checked.
+   * Parses a note without checking its signatures.
    *
-   * @throws IllegalArgumentException if it has another form
+   * @throws IllegalArgumentException if it is malformed
    */
   public static SignedNote parse(String note) {
     int end = note.lastIndexOf(BETWEEN);
@@ -63,9 +57,9 @@ public record SignedNote(String text, List<Line> signatures) {
   }
 
   /**
-   * Returns those of the keys that have signed the text. Signatures of other keys are ignored.
+   * Returns the given keys that have signed the text. Signatures of other keys are ignored.
    *
-   * @throws ForgedException if there is a signature in the name of one of them that it did not make
+   * @throws ForgedException if a signature names one of the given keys but does not verify
    */
   public List<VerifierKey> signedBy(Collection<VerifierKey> keys) throws ForgedException {
     List<VerifierKey> signers = new ArrayList<>();

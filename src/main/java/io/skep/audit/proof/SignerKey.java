@@ -12,7 +12,7 @@ import java.security.spec.PKCS8EncodedKeySpec;
 import java.util.Base64;
 import java.util.List;
 
-/** An Ed25519 key that signs checkpoints. */
+/** An Ed25519 key pair that signs checkpoints of the event log, as in C2SP {@code signed-note}. */
 public final class SignerKey {
   private final VerifierKey verifier;
   private final PrivateKey secret;
@@ -22,7 +22,6 @@ public final class SignerKey {
     this.secret = secret;
   }
 
-  /** Creates a key with a name. */
   public static SignerKey create(String name) {
     try {
       KeyPair pair = KeyPairGenerator.getInstance("Ed25519").generateKeyPair();
@@ -32,11 +31,7 @@ public final class SignerKey {
     }
   }
 
-  /**
-   * Reads what {@link #toText} returns.
-   *
-   * @throws IllegalArgumentException if it is something else
-   */
+  /** Parses {@link #toText}; throws {@link IllegalArgumentException} for anything else. */
   public static SignerKey parse(String text) {
     List<String> lines = text.lines().toList();
     if (lines.size() != 2) {
@@ -53,17 +48,16 @@ public final class SignerKey {
     }
   }
 
-  /** Two lines: the public key, and the secret one as base64 of PKCS #8. */
+  /** Returns two lines: the public key, and the private key as base64 of PKCS #8. */
   public String toText() {
     return verifier + "\n" + Base64.getEncoder().encodeToString(secret.getEncoded()) + "\n";
   }
 
-  /** The public key. */
   public VerifierKey verifier() {
     return verifier;
   }
 
-  /** Returns the signed note with a text, which must end with a newline. */
+  /** Returns the text, which must end with a newline, followed by its signature. */
   String note(String text) {
     return text + "\n" + sign(text) + "\n";
   }
@@ -86,7 +80,7 @@ public final class SignerKey {
     }
   }
 
-  /** Omits the secret. */
+  /** Omits the private key. */
   @Override
   public String toString() {
     return verifier.toString();

@@ -1,6 +1,6 @@
 package io.skep.audit.proof;
 
-/** The hashes of a stored tree. */
+/** Looks up the hashes of a stored Merkle tree. */
 @FunctionalInterface
 public interface SubtreeHashes {
   /**

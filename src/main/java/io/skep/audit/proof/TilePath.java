@@ -4,14 +4,14 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * The place of a tile in the tree, as in C2SP {@code tlog-tiles}. A tile has the hashes of 256
- * subtrees of one height, or fewer at the end of the tree.
+ * The address of a tile within one level of a Merkle tree, as in C2SP {@code tlog-tiles}. A tile
+ * has the hashes of 256 subtrees of equal height, or fewer at the right edge of the tree.
  *
  * @param index of the tile among those of its level, from 0
  * @param width how many hashes it has, 1 to 256
  */
 public record TilePath(long index, int width) {
-  /** The height of a tile. */
+  /** How many levels of the binary tree a tile spans. */
   public static final int HEIGHT = 8;
 
   /** How many hashes a full tile has. */
@@ -20,7 +20,6 @@ public record TilePath(long index, int width) {
   private static final Pattern PATH =
       Pattern.compile("((?:x\\d{3}/){0,4}\\d{3})(?:\\.p/([1-9]\\d{0,2}))?");
 
-  /** Checks the width. */
   public TilePath {
     if (index < 0 || width < 1 || width > WIDTH) {
       throw new IllegalArgumentException(
@@ -29,9 +28,9 @@ public record TilePath(long index, int width) {
   }
 
   /**
-   * Reads the end of a path, such as {@code x001/234} or {@code x001/234.p/17}.
+   * Parses the end of a tile's URL path, such as {@code x001/234} or {@code x001/234.p/17}.
    *
-   * @throws IllegalArgumentException if it has another form
+   * @throws IllegalArgumentException if it is malformed
    */
   public static TilePath parse(String path) {
     Matcher parts = PATH.matcher(path);
@@ -48,7 +47,7 @@ public record TilePath(long index, int width) {
         "tile: " + path + " (expected: such as 000, x001/234 or x001/234.p/17)");
   }
 
-  /** Returns the tile that has one of a level's hashes, in a level of so many. */
+  /** Returns the tile that contains a given hash of a level. */
   public static TilePath around(long hash, long hashes) {
     long index = hash / WIDTH;
     return new TilePath(index, (int) Math.min(WIDTH, hashes - index * WIDTH));

@@ -17,27 +17,26 @@ import java.util.List;
 /**
  * A public key in the text form of C2SP {@code signed-note}: {@code NAME+ID+KEY}.
  *
- * @param name whose key it is
- * @param type how the key signs
- * @param key the bytes of the key, without its X.509 frame
+ * @param name identifies the key's owner
+ * @param key the raw key, without its X.509 header
  */
 public record VerifierKey(String name, Type type, byte[] key) {
   private static final String ED25519_FRAME = "302a300506032b6570032100";
 
-  /** How a key signs a note. */
+  /** The signature type, which determines the algorithm and what is signed. */
   public enum Type {
-    /** It signs the text. */
+    /** Signs the text of the note. */
     ED25519(1, "Ed25519", 32, ED25519_FRAME),
-    /** It signs the text and the time, as witnesses do: C2SP {@code tlog-cosignature}. */
+    /** Signs the text and a timestamp, as log witnesses do in C2SP {@code tlog-cosignature}. */
     COSIGNATURE(4, "Ed25519", 32, ED25519_FRAME),
-    /** It signs the tree, the time and its own name; also C2SP {@code tlog-cosignature}. */
+    /** Signs the checkpoint, a timestamp and the key's name; also C2SP {@code tlog-cosignature}. */
     ML_DSA_COSIGNATURE(6, "ML-DSA-44", 1312, "30820532300b06096086480165030403110382052100");
 
     private final byte number;
     private final String algorithm;
     private final int keyBytes;
 
-    /** What precedes the key in its X.509 form, in hexadecimal digits. */
+    /** The bytes that precede the key in its X.509 encoding, in hex. */
     private final String frame;
 
     Type(int number, String algorithm, int keyBytes, String frame) {
@@ -48,7 +47,6 @@ public record VerifierKey(String name, Type type, byte[] key) {
     }
   }
 
-  /** Checks name and length. */
   public VerifierKey {
     if (name.isEmpty() || name.chars().anyMatch(each -> each == '+' || each <= ' ')) {
       throw new IllegalArgumentException("key name: '" + name + "' (expected: no space and no +)");
@@ -73,11 +71,7 @@ public record VerifierKey(String name, Type type, byte[] key) {
         Arrays.copyOfRange(encoded, encoded.length - Type.ED25519.keyBytes, encoded.length));
   }
 
-  /**
-   * Reads what {@link #toString} returns.
-   *
-   * @throws IllegalArgumentException if it is something else
-   */
+  /** Parses {@link #toString}; throws {@link IllegalArgumentException} for anything else. */
   public static VerifierKey parse(String text) {
     String[] parts = text.strip().split("\\+", 3);
     if (parts.length == 3) {
@@ -98,7 +92,7 @@ public record VerifierKey(String name, Type type, byte[] key) {
             + " (expected: NAME+ID+KEY of an Ed25519 or ML-DSA-44 key, as in C2SP signed-note)");
   }
 
-  /** Tells the keys of one name apart. */
+  /** Returns the key ID, which distinguishes keys with the same name. */
   int id() {
     MessageDigest digest = Sha256.newDigest();
     digest.update((name + "\n").getBytes(StandardCharsets.UTF_8));
@@ -106,7 +100,7 @@ public record VerifierKey(String name, Type type, byte[] key) {
     return ByteBuffer.wrap(digest.digest(key)).getInt();
   }
 
-  /** Whether this key has made the signature of a text. */
+  /** Whether the signature of the text is valid for this key. */
   boolean verifies(String text, byte[] signature) {
     ByteBuffer in = ByteBuffer.wrap(signature);
     if (type != Type.ED25519 && in.remaining() < Long.BYTES) {

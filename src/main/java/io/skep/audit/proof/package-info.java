@@ -1,7 +1,7 @@
 /**
- * Proves what the log of events holds: a Merkle tree over the events, as in RFC 9162, in the
- * formats of C2SP that existing verifiers read. Pure, and used without a swarm by {@code skep
- * verify}.
+ * Tamper proofs for the event log: an RFC 9162 Merkle tree over the events, in the C2SP formats
+ * that transparency log verifiers read. Needs no running swarm, so {@code skep verify} works
+ * offline.
  */
 @NullMarked
 package io.skep.audit.proof;
