@@ -16,7 +16,7 @@ import java.util.List;
 import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
-/** {@code POST /skep/v1/address}: changes this node's addresses, or tells it those of managers. */
+/** {@code POST /skep/v1/address}: changes this node's addresses or its list of managers. */
 public final class AddressRoutes {
   private static final String PATH = "/skep/v1/address";
   private static final int MOST_MANAGERS = 16;

@@ -15,17 +15,14 @@ import java.util.concurrent.TimeUnit;
 
 /** Waits until a demoted manager has left the Raft group. */
 public final class Demotion {
-  /**
-   * Longer than leaving the group usually takes. After it, removing the node is refused with the
-   * reason.
-   */
+  /** Longer than leaving usually takes. After the timeout, a removal of the node is rejected. */
   private static final Duration LIMIT = Duration.ofSeconds(10);
 
   private Demotion() {}
 
   /**
-   * Completes when a demoted manager has left the Raft group, or after ten seconds; at once for any
-   * other node. So a client can demote a manager and remove it right after.
+   * Completes when a demoted manager has left the Raft group, or after the timeout, so that a
+   * client can demote a manager and remove it right away. Completes immediately for other nodes.
    */
   public static CompletionStage<Void> ended(LiveView live, NodeId id) {
     CompletableFuture<Void> ended = new CompletableFuture<>();

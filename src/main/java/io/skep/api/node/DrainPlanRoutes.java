@@ -27,7 +27,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 
-/** {@code GET /skep/v1/nodes/{id}/drain-plan}; see {@link DrainForecast}. */
+/** {@code GET /skep/v1/nodes/{id}/drain-plan}: predicts what draining a node would do. */
 public record DrainPlanRoutes(Gate gate) {
   public void addTo(Router.Builder routes) {
     routes.get(

@@ -17,7 +17,7 @@ import io.skep.state.SwarmView;
 import java.util.Locale;
 import java.util.Optional;
 
-/** {@code GET /skep/v1/nodes/{id}/drain}; see {@link DrainProgress}. */
+/** {@code GET /skep/v1/nodes/{id}/drain}: reports the progress of a node's drain, per task. */
 public record DrainRoutes(Gate gate) {
   public void addTo(Router.Builder routes) {
     routes.get(

@@ -35,11 +35,11 @@ final class NodeJson {
       json.writeStartObject();
       json.writeEndObject();
     } else {
-      // Docker's API has no such fields.
+      // Docker's API has no fields for the release and the routes.
       json.writeObject(node.description().withRelease(null).withRoutes(List.of()));
     }
     NodeStatus status = node.status();
-    // "docker node inspect --pretty" shows only the message.
+    // Adds the conditions to the message, because "node inspect --pretty" shows only that.
     json.writeObjectField(
         "Status",
         new NodeStatus(status.state(), node.statusMessage().orElse(null), status.address()));

@@ -161,7 +161,10 @@ public final class NodeRoutes {
         .thenApply(_ -> ApiResponse.empty(200));
   }
 
-  /** Ignores a refusal: such a move has already drained the node, and the update undoes that. */
+  /**
+   * Cancels the transfer of volumes that was started to drain the node, if any. Ignores a
+   * rejection: such a transfer has already drained the node, and the update undoes the drain.
+   */
   private static CompletionStage<?> cancelMove(
       ActiveSwarm swarm, ApiRequest request, Optional<MoveId> move) {
     MoveCommand cancel = new MoveCommand.AbandonMove("the node was made active");

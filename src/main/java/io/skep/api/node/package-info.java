@@ -1,4 +1,4 @@
-/** Nodes: routes and JSON. */
+/** The API routes for nodes, and the JSON encoding of nodes. */
 @NullMarked
 package io.skep.api.node;
 

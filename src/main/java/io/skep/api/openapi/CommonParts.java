@@ -6,7 +6,7 @@ import io.skep.api.http.Json;
 import java.util.List;
 import java.util.Map;
 
-/** Adds what holds for all operations and numbers, so that the YAML files need not repeat it. */
+/** Adds the errors, headers and integer format that the YAML files would otherwise repeat. */
 final class CommonParts {
   /** The errors that any request can get. */
   private static final List<Map.Entry<String, String>> ERRORS =
@@ -17,7 +17,7 @@ final class CommonParts {
           Map.entry("503", "Unavailable"),
           Map.entry("default", "Failed"));
 
-  /** The header of the response that belongs to a shared parameter. */
+  /** Maps a shared request parameter to the response header that comes with it. */
   private static final Map<String, String> HEADERS =
       Map.of(
           "#/components/parameters/Stale", "X-Skep-Stale",
@@ -51,7 +51,7 @@ final class CommonParts {
     return Json.object().put("$ref", "#/components/" + kind + "/" + name);
   }
 
-  /** Without a format, generators choose 32 bits, too few for bytes, nanoseconds and indexes. */
+  /** Marks integers as int64: generators default to 32 bits, too few for sizes and indexes. */
   private static void widenIntegers(JsonNode node) {
     JsonNode type = node.path("type");
     if (node instanceof ObjectNode schema

@@ -11,8 +11,8 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Turns the schema {@code Event}, which is written with the fields that all events have, into a
- * choice between one schema for each type of event.
+ * Expands the OpenAPI schema {@code Event}, which the YAML defines with only the fields common to
+ * all events, into a {@code oneOf} with one schema per event type.
  */
 final class EventSchemas {
   private EventSchemas() {}
@@ -47,7 +47,7 @@ final class EventSchemas {
         });
   }
 
-  /** Repeats the common fields, as generators disagree on inheritance. */
+  /** One event type's schema. Copies common fields because generators disagree on inheritance. */
   private static ObjectNode variant(
       ObjectNode common, Class<?> type, List<String> kinds, ObjectNode data) {
     ObjectNode variant = common.deepCopy();

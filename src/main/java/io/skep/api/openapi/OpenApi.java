@@ -77,7 +77,7 @@ public final class OpenApi {
 
   private OpenApi() {}
 
-  /** Returns the document as JSON. It is put together when it is first needed. */
+  /** Returns the document as JSON. Builds it on first use and caches it. */
   public static synchronized ByteString document() {
     if (served == null) {
       served = Json.line(tree());
@@ -85,7 +85,6 @@ public final class OpenApi {
     return served;
   }
 
-  /** Puts the document together. */
   public static ObjectNode tree() {
     YAMLMapper yaml = new YAMLMapper();
     ObjectNode document = Json.object();

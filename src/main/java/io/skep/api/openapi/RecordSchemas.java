@@ -37,18 +37,18 @@ final class RecordSchemas {
     return Json.object().put("$ref", "#/components/schemas/" + name);
   }
 
-  /** Returns the schemas of all records that were referred to, and of those in them, by name. */
+  /** Returns the schemas derived so far, by name, including those of nested records. */
   ObjectNode all() {
     return schemas;
   }
 
-  /** Returns a reference to the schema of a record, which is named like its class. */
+  /** Derives a record's schema, named after its class, and returns a reference to the schema. */
   ObjectNode reference(Class<?> type) {
     Class<?> outer = type.getEnclosingClass();
     return reference(type, (outer == null ? "" : outer.getSimpleName()) + type.getSimpleName());
   }
 
-  /** Returns a reference to the schema of a record, which gets this name. */
+  /** Derives a record's schema under the given name, and returns a reference to the schema. */
   ObjectNode reference(Class<?> type, String name) {
     Class<?> known = named.putIfAbsent(name, type);
     if (known == null) {

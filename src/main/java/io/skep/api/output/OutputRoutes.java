@@ -23,7 +23,10 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.function.BiFunction;
 
-/** {@code GET} and {@code DELETE /skep/v1/services/{id}/output}, which the leader answers. */
+/**
+ * {@code GET} and {@code DELETE /skep/v1/services/{id}/output}: shows or deletes the last log lines
+ * that the leader has saved from a service's failed tasks.
+ */
 public final class OutputRoutes {
   private static final String PATH = "/skep/v1/services/{id}/output";
   private static final int UNAVAILABLE = 503;
@@ -35,23 +38,17 @@ public final class OutputRoutes {
     ObjectNode on(LastOutput output, SwarmView view, ServiceId service);
   }
 
-  /**
-   * Creates the routes.
-   *
-   * @param disk runs what blocks
-   */
   public OutputRoutes(Gate gate, Executor disk) {
     this.gate = gate;
     this.disk = disk;
   }
 
-  /** Adds the routes to the table. */
   public Router.Builder addTo(Router.Builder routes) {
     return addTo(
         routes, PATH, (view, request) -> ObjectLookup.service(view, request.variable("id")).id());
   }
 
-  /** Adds them under a path that names the service in another way. */
+  /** Adds the routes under another path; {@code service} finds the service of a request. */
   public Router.Builder addTo(
       Router.Builder routes, String path, BiFunction<SwarmView, ApiRequest, ServiceId> service) {
     return routes

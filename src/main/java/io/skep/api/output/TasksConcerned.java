@@ -20,19 +20,20 @@ import java.util.Set;
 import java.util.function.LongFunction;
 
 /**
- * Tells a client of {@code why} whose last output it may ask for. The output is not part of that
- * answer, as it needs another right.
+ * Adds to a response of {@code skep why}, which explains the chain of events behind a change, the
+ * tasks whose saved output the client may request. The output itself is not included, because
+ * reading it needs another permission.
  */
 public final class TasksConcerned {
   private TasksConcerned() {}
 
   /**
-   * Adds {@code service}, and the {@code tasks} of the chain with those that they replaced, and in
-   * {@code output} whether the client can read their output. Adds nothing unless the chain is about
-   * a service or a task.
+   * Adds the fields {@code service}, {@code tasks} (the tasks in the chain and the tasks they
+   * replaced) and {@code output} (whether the client may read their output). Adds nothing unless
+   * the chain is about a service or a task.
    *
-   * @param chain not empty; its subject comes first
-   * @param before returns the view before the event with an index
+   * @param chain not empty; the event being explained comes first
+   * @param before returns the swarm's state just before the event with a given index
    */
   public static void addTo(
       ObjectNode story,

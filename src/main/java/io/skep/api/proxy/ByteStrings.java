@@ -9,10 +9,7 @@ import org.apache.pekko.util.ByteStringBuilder;
 /** Collects the body of a response, up to a maximum size. */
 final class ByteStrings implements ByteOutput {
 
-  /**
-   * Largest response that is read into memory, in bytes. Enough for a list of thousands of
-   * containers.
-   */
+  /** Limit for a response that is read into memory; enough for thousands of containers. */
   static final int MOST = 256 << 20;
 
   private final ByteStringBuilder bytes = new ByteStringBuilder();

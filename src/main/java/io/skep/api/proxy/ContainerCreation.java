@@ -59,6 +59,7 @@ final class ContainerCreation implements Handler {
                     : CompletableFuture.completedStage(RelayedRequests.answer(created)));
   }
 
+  /** Connects the new container to the other networks, or removes it on the first failure. */
   private CompletionStage<ApiResponse> connectAll(
       ApiRequest request, EngineClient.Answer created, Map<String, JsonNode> others) {
     String id = id(created);
@@ -89,10 +90,7 @@ final class ContainerCreation implements Handler {
     }
   }
 
-  /**
-   * Connects the container to a network; returns the engine's response if it refuses, else an empty
-   * list.
-   */
+  /** Connects the container to a network; returns a list with the error response, if any. */
   private CompletionStage<List<EngineClient.Answer>> connect(
       ApiRequest request, String id, String network, JsonNode endpoint) {
     ObjectNode body = JsonNodeFactory.instance.objectNode().put("Container", id);

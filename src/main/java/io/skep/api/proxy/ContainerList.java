@@ -48,10 +48,7 @@ final class ContainerList implements Handler {
                     : RelayedRequests.answer(all));
   }
 
-  /**
-   * The value of the filter; empty if it is missing, or malformed so that the engine will refuse
-   * it.
-   */
+  /** The filter's value; empty if it is missing or malformed, which the engine will reject. */
   private static Optional<Boolean> tasks(ApiRequest request) {
     List<String> asked = request.filters(400).getOrDefault(FILTER, List.of());
     return asked.size() == 1 && List.of("true", "false").contains(asked.getFirst())
@@ -69,8 +66,8 @@ final class ContainerList implements Handler {
   }
 
   /**
-   * The query without this filter. The limit is applied here, after filtering; as it implies
-   * stopped containers, {@code all} is set instead.
+   * Returns the query without {@code is-task} and {@code limit}, which applies after filtering.
+   * Sets {@code all} in place of a limit, because a limit implies stopped containers too.
    */
   private static String allOf(ApiRequest request) {
     StringJoiner query = new StringJoiner("&");

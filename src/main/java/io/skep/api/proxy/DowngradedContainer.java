@@ -19,11 +19,7 @@ record DowngradedContainer(ObjectNode container, Map<String, JsonNode> others) {
 
   private static final ApiVersion SINCE_44 = new ApiVersion(1, 44);
 
-  /**
-   * Converts a request; {@code container} is modified.
-   *
-   * @throws ApiException 400 if the engine would silently ignore a part of the request
-   */
+  /** Converts {@code container} in place; throws 400 if the engine would ignore a part of it. */
   static DowngradedContainer of(ObjectNode container, ApiVersion engine) {
     refuseWhatIsLacking(container, engine);
     Map<String, JsonNode> others = new LinkedHashMap<>();
@@ -44,7 +40,7 @@ record DowngradedContainer(ObjectNode container, Map<String, JsonNode> others) {
     return new DowngradedContainer(container, others);
   }
 
-  /** The network that the container's mode refers to. The default network has two names. */
+  /** Returns the network that {@code NetworkMode} selects, else the default one, else the first. */
   private static String first(String mode, ObjectNode endpoints) {
     if (endpoints.has(mode)) {
       return mode;
@@ -60,7 +56,7 @@ record DowngradedContainer(ObjectNode container, Map<String, JsonNode> others) {
   private static void refuseMac(String network, JsonNode endpoint, ApiVersion engine) {
     String mac = endpoint.path("MacAddress").asText("");
     String address = endpoint.at("/IPAMConfig/IPv4Address").asText("");
-    // The node itself sets the one that follows from the address in an overlay network.
+    // A MAC derived from the overlay IP address is allowed, because the node sets it anyway.
     boolean derived =
         Ipv4Block.address(address).isPresent() && mac.equals(OverlayNames.mac(address));
     if (!mac.isEmpty() && !derived) {

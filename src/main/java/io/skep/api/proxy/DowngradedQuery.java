@@ -8,8 +8,9 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 
 /**
- * Handles query parameters that an older engine would ignore. It would load, show or remove all
- * platforms of an image instead of one, or prune the whole build cache instead of a part.
+ * Rejects or translates query parameters that an older engine would ignore. Otherwise the engine
+ * would load, show or remove all platforms of an image instead of one, or prune the whole build
+ * cache instead of a part.
  */
 final class DowngradedQuery {
 
@@ -43,11 +44,7 @@ final class DowngradedQuery {
 
   private DowngradedQuery() {}
 
-  /**
-   * Returns the target in a form that the engine understands.
-   *
-   * @throws io.skep.api.http.ApiException 400 if the engine does not support the request
-   */
+  /** Returns the target adapted to the engine; throws 400 if the engine cannot support it. */
   static RequestTarget of(String method, RequestTarget target, ApiVersion engine) {
     if (target.rawQuery().isEmpty()) {
       return target;

@@ -27,7 +27,8 @@ public final class DowngradedRoutes {
    *
    * @param listing wraps the handler that lists containers
    * @param creating wraps the handler that creates containers
-   * @param spared gives the volumes that a prune must pass over, by whether it takes named ones
+   * @param spared returns the volumes that a prune must skip; its argument is whether the prune
+   *     includes named volumes
    */
   public static void add(
       Router.Builder routes,

@@ -21,7 +21,7 @@ import org.apache.pekko.util.ByteString;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Sends Skep's own requests to the engine. Each uses its own connection and virtual thread. */
+/** Sends Skep's own requests to Docker Engine, each on its own connection and virtual thread. */
 public final class EngineClient {
 
   private static final Logger LOG = LoggerFactory.getLogger(EngineClient.class);
@@ -29,20 +29,18 @@ public final class EngineClient {
   /** Timeout for a complete response that is not streamed. */
   private static final long DEADLINE_SECONDS = 60;
 
-  /** The same where the engine adds up the sizes of files, or mounts a container's volumes. */
+  /** Timeout for requests that make the engine walk files or mount a container's volumes. */
   private static final long SLOW_SECONDS = 600;
 
-  /** In bytes; no worker may fill the memory of a manager. */
+  /** Limit for responses to {@link #call}, so that no worker can fill a manager's memory. */
   private static final int LARGEST_CALL = 4 << 20;
 
   private final ListenAddress address;
 
-  /** Creates a client for this address; connects only when a request is sent. */
   public EngineClient(ListenAddress address) {
     this.address = address;
   }
 
-  /** The engine's address. */
   public ListenAddress address() {
     return address;
   }
@@ -50,7 +48,6 @@ public final class EngineClient {
   /** A response with its complete body. */
   public record Answer(ResponseHead head, ByteString body) {}
 
-  /** Opens a connection to the engine. */
   Duplex open() throws IOException {
     return SocketDuplex.connect(address.socketAddress());
   }
@@ -81,12 +78,7 @@ public final class EngineClient {
     return answer;
   }
 
-  /**
-   * Sends a GET request with a streaming response.
-   *
-   * @return completes when the response's head has arrived; the caller must consume or close the
-   *     stream
-   */
+  /** Sends a GET; completes when the headers arrive. The caller must consume or close the body. */
   public CompletionStage<EngineStream> stream(String path) {
     CompletableFuture<EngineStream> answer = new CompletableFuture<>();
     onVirtualThread(
@@ -165,7 +157,6 @@ public final class EngineClient {
     return new RequestHead(method, path, "HTTP/1.1", new Headers(all));
   }
 
-  /** Work that may block on the engine. */
   private interface Blocking {
     void run() throws IOException;
   }
@@ -183,7 +174,7 @@ public final class EngineClient {
             });
   }
 
-  /** A restart waits as long as its container may take to stop; sizes and removals walk files. */
+  /** A restart may take as long as its container needs to stop, so it has almost no timeout. */
   private static long timeoutSeconds(String method, String path) {
     if (path.contains("/restart")) {
       return TimeUnit.DAYS.toSeconds(1);

@@ -4,7 +4,7 @@ import io.skep.api.http.ApiVersion;
 import io.skep.api.http.message.ResponseHead;
 
 /**
- * The engine's versions and properties.
+ * The versions and properties of a Docker Engine.
  *
  * @param apiVersion the newest API version that it supports
  * @param oldestVersion the oldest API version that it supports
@@ -58,7 +58,7 @@ public record EngineFacts(
     return new EngineFacts(apiVersion, oldest, software, builderVersion, experimental, osType);
   }
 
-  /** The API version to use with the engine for a client that requested another version. */
+  /** Clamps the API version that a client requested to the range that the engine supports. */
   ApiVersion spokenFor(ApiVersion asked) {
     return asked.lowerOf(apiVersion).higherOf(oldestVersion);
   }

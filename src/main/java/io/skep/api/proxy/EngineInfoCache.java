@@ -28,7 +28,7 @@ final class EngineInfoCache {
   private static final long FACTS_LAST = TimeUnit.SECONDS.toNanos(1);
   private static final long RANGE_LASTS = TimeUnit.MINUTES.toNanos(1);
 
-  /** How long a client's ping waits for a slow engine, in milliseconds. */
+  /** How long a client's ping waits for a slow engine. */
   private static final int PATIENCE = 250;
 
   private final EngineClient client;
@@ -37,10 +37,7 @@ final class EngineInfoCache {
   private final AtomicReference<@Nullable CompletableFuture<EngineFacts>> question =
       new AtomicReference<>();
 
-  /**
-   * Cached facts, with the {@link System#nanoTime} of the last ping and of the last version
-   * request.
-   */
+  /** Cached facts, with the {@link System#nanoTime} of the last ping and version request. */
   private record Known(EngineFacts facts, long at, long rangeAt) {}
 
   EngineInfoCache(EngineClient client) {
@@ -82,11 +79,7 @@ final class EngineInfoCache {
     }
   }
 
-  /**
-   * Records that the engine is unreachable. It may have another version when it is back.
-   *
-   * @return whether it was reachable before
-   */
+  /** Also invalidates the cached facts. Returns whether the engine was reachable before. */
   boolean lost() {
     forget();
     return !away.getAndSet(true);
@@ -121,6 +114,7 @@ final class EngineInfoCache {
     return mine;
   }
 
+  /** Adds the oldest API version to the facts from a ping, and caches the result. */
   private CompletionStage<EngineFacts> range(EngineFacts ping) {
     Known last = known.get();
     long now = System.nanoTime();

@@ -47,17 +47,15 @@ public final class EngineProxy implements PassThrough {
     return at(address, NodeLogins.NONE);
   }
 
-  /** The same for a node that may have logins of its own. */
+  /** Creates a proxy that can look up images with the node's own registry credentials. */
   public static EngineProxy at(ListenAddress address, NodeLogins logins) {
     return new EngineProxy(new EngineClient(address), logins);
   }
 
-  /** The logins with which images are looked up. */
   public NodeLogins logins() {
     return logins;
   }
 
-  /** The client for Skep's own requests. */
   public EngineClient client() {
     return client;
   }
@@ -92,9 +90,7 @@ public final class EngineProxy implements PassThrough {
         : request.version().lowerOf(engineInfoCache.facts().apiVersion());
   }
 
-  /**
-   * Like {@link #facts}, but waits for the engine's first response; call on virtual threads only.
-   */
+  /** Like {@link #facts}, but waits for the engine's first response; for virtual threads only. */
   private EngineFacts factsNow() {
     EngineFacts facts = facts();
     if (!facts.equals(EngineFacts.UNKNOWN)) {
@@ -113,10 +109,7 @@ public final class EngineProxy implements PassThrough {
     return client.open();
   }
 
-  /**
-   * Like {@link #facts}, but never returns assumed values: fails if the engine has not responded
-   * yet.
-   */
+  /** Like {@link #facts}, but queries the engine instead of returning assumed values; may fail. */
   private CompletionStage<EngineFacts> knownFacts() {
     EngineFacts last = facts();
     return last.equals(EngineFacts.UNKNOWN)
@@ -128,17 +121,14 @@ public final class EngineProxy implements PassThrough {
     return knownFacts().thenApply(facts -> "/v" + facts.spokenFor(asked) + pathAndQuery);
   }
 
-  /**
-   * Whether the client requests a version that includes this rule, and the engine is too old for
-   * it.
-   */
+  /** Whether the requested API version includes a feature that the engine is too old for. */
   CompletionStage<Boolean> lacks(ApiVersion asked, ApiVersion rule) {
     return knownFacts()
         .thenApply(facts -> asked.compareTo(rule) >= 0 && facts.apiVersion().compareTo(rule) < 0)
         .exceptionallyCompose(failure -> CompletableFuture.failedStage(unreachable(failure)));
   }
 
-  /** Whether {@link #lacks} is true for any of these rules. */
+  /** Whether {@link #lacks} is true for any of the versions that introduced features. */
   CompletionStage<Boolean> lacksAny(ApiVersion asked, ApiVersion... rules) {
     CompletionStage<Boolean> any = CompletableFuture.completedStage(false);
     for (ApiVersion rule : rules) {
@@ -179,11 +169,7 @@ public final class EngineProxy implements PassThrough {
     return head.withHeaders(new Headers(ours));
   }
 
-  /**
-   * Sends a client's GET request to the engine, at an API version that it supports.
-   *
-   * @return fails with a 503 and Docker's message if the engine does not respond
-   */
+  /** Sends a GET at an API version that the engine supports; fails with 503 if it is down. */
   public CompletionStage<EngineClient.Answer> get(ApiVersion asked, String pathAndQuery) {
     return send("GET", asked, pathAndQuery, Headers.NONE, ByteString.emptyByteString());
   }
@@ -219,7 +205,7 @@ public final class EngineProxy implements PassThrough {
             + place());
   }
 
-  /** The request may have come through another node, whose engine has the same address. */
+  /** Names this host, because engines on all nodes may have the same address. */
   private static String place() {
     try {
       return " (on " + Files.readString(Path.of("/proc/sys/kernel/hostname")).strip() + ")";

@@ -13,7 +13,7 @@ import org.apache.pekko.stream.javadsl.Source;
 import org.apache.pekko.stream.javadsl.SourceQueueWithComplete;
 import org.apache.pekko.util.ByteString;
 
-/** A streaming response of the engine. */
+/** A streaming HTTP response from Docker Engine. */
 public final class EngineStream implements AutoCloseable {
 
   private static final int PIECES_IN_FLIGHT = 4;
@@ -30,14 +30,13 @@ public final class EngineStream implements AutoCloseable {
     this.framing = framing;
   }
 
-  /** The head of the response. */
   public ResponseHead head() {
     return head;
   }
 
   /**
-   * The body, which can be read once. Cancelling it closes the connection; if the engine closes the
-   * connection early, it fails.
+   * Returns the body, which can be read once. Cancelling the source closes the connection. The
+   * source fails if the engine closes the connection early.
    */
   public Source<ByteString, NotUsed> body() {
     return Source.<ByteString>queue(PIECES_IN_FLIGHT, OverflowStrategy.backpressure())

@@ -19,21 +19,22 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
-/** Requests about networks, forwarded to the local engine at the client's API version. */
+/**
+ * Sends network requests to the local Docker Engine, at the client's API version. A <em>backing
+ * network</em> is an engine network that Skep has created on this node for a swarm network.
+ */
 public final class LocalNetworks {
-  /** The length of ids as clients print them. */
   private static final int SHORT_ID = 12;
 
   private final EngineProxy engineProxy;
   private final Handler creation;
 
-  /** Uses this engine. */
   public LocalNetworks(EngineProxy engineProxy) {
     this.engineProxy = engineProxy;
     this.creation = new NetworkCreation(engineProxy);
   }
 
-  /** The engine's response to the unchanged request. */
+  /** Forwards the request unchanged. */
   public CompletionStage<ApiResponse> answer(ApiRequest request) {
     return RelayedRequests.send(engineProxy, request, request.rawQuery(), request.body())
         .thenApply(RelayedRequests::answer);
@@ -44,22 +45,22 @@ public final class LocalNetworks {
     return creation.handle(request);
   }
 
-  /** Inspects a network of the engine, excluding those created for tasks. */
+  /** Inspects an engine network; a backing network is shown as its swarm network. */
   public CompletionStage<ApiResponse> inspect(ApiRequest request) {
     return answer(request).thenApply(MadeNetwork::shown);
   }
 
-  /** Prunes the engine's networks, except those created for tasks. */
+  /** Prunes the engine's networks, except backing networks. */
   public CompletionStage<ApiResponse> prune(ApiRequest request) {
     Map<String, List<String>> filters = new TreeMap<>(request.filters(400));
-    // The engine spares only what has all of these labels, so a second one would spare nothing.
+    // Only if absent: the engine skips only networks that have all the "label!" labels.
     filters.putIfAbsent("label!", List.of(TaskLabels.NETWORK_ID));
     String query = "filters=" + UrlText.encode(Json.line(filters).utf8String().strip());
     return RelayedRequests.send(engineProxy, request, query, request.body())
         .thenApply(RelayedRequests::answer);
   }
 
-  /** Finds a network of the engine by name or id, excluding those created for tasks. */
+  /** Finds an engine network by name or ID; responds with 404 for a backing network. */
   public CompletionStage<ApiResponse> find(ApiRequest request, String name) {
     return about(request, "/networks/" + UrlText.encode(name))
         .thenApply(
@@ -69,7 +70,7 @@ public final class LocalNetworks {
                     : ApiResponse.error(404, "network " + name + " not found"));
   }
 
-  /** Details of a swarm network on this node; empty if no task on this node uses it. */
+  /** Inspects the backing network of a swarm network; empty if this node has none. */
   public CompletionStage<Optional<ApiResponse>> made(ApiRequest request, String name, String id) {
     return inspected(request, name, id)
         .thenCompose(
@@ -90,10 +91,10 @@ public final class LocalNetworks {
   }
 
   /**
-   * A network that was created on this node for one of the swarm.
+   * A backing network.
    *
-   * @param name on the engine
-   * @param swarmName differs from that if a local network has it
+   * @param name the name on the engine
+   * @param swarmName the name in the swarm; differs if a local network already has that name
    * @param oldAddresses see {@link NodeResolver#oldAddresses}
    */
   public record Made(
@@ -109,7 +110,7 @@ public final class LocalNetworks {
     }
   }
 
-  /** Lists such networks. */
+  /** Lists the backing networks, without that of the routing mesh. */
   public CompletionStage<List<Made>> allMade(ApiRequest request) {
     String filters = UrlText.encode("{\"label\":[\"" + TaskLabels.NETWORK_ID + "\"]}");
     return about(request, "/networks?filters=" + filters)
@@ -123,8 +124,8 @@ public final class LocalNetworks {
   }
 
   /**
-   * Finds such a network by its name on the engine, or by the id of the swarm's one or the begin of
-   * that. Its name in the swarm counts unless a local network has it.
+   * Finds a backing network by its name on the engine, or by the swarm network's ID or short ID.
+   * The name in the swarm also matches, unless a local network has that name.
    */
   public CompletionStage<Optional<Made>> madeFor(ApiRequest request, String asked) {
     return allMade(request)
@@ -147,7 +148,6 @@ public final class LocalNetworks {
             });
   }
 
-  /** Connects a container to a network of the engine. */
   public CompletionStage<ApiResponse> connect(
       ApiRequest request, String network, String container, JsonNode endpoint) {
     ObjectNode body = Json.object().put("Container", container);
@@ -155,7 +155,6 @@ public final class LocalNetworks {
     return change(request, network, "connect", body);
   }
 
-  /** Disconnects a container from a network of the engine. */
   public CompletionStage<ApiResponse> disconnect(
       ApiRequest request, String network, JsonNode body) {
     return change(request, network, "disconnect", body);
@@ -170,7 +169,6 @@ public final class LocalNetworks {
         .thenApply(RelayedRequests::answer);
   }
 
-  /** Removes a network of the engine. */
   public CompletionStage<ApiResponse> remove(ApiRequest request, String id) {
     return engineProxy
         .delete(request.version(), "/networks/" + UrlText.encode(id))
@@ -182,7 +180,6 @@ public final class LocalNetworks {
     return about(request, "/plugins/" + UrlText.encode(name) + "/json");
   }
 
-  /** Inspects a container by name or id. */
   public CompletionStage<ApiResponse> container(ApiRequest request, String name) {
     return about(request, "/containers/" + UrlText.encode(name) + "/json");
   }

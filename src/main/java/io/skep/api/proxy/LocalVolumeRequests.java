@@ -4,10 +4,9 @@ import io.skep.api.http.ApiRequest;
 import io.skep.api.http.ApiResponse;
 import java.util.concurrent.CompletionStage;
 
-/** Requests about volumes, forwarded to the local engine at the client's API version. */
+/** Forwards volume requests unchanged to the local engine, at the client's API version. */
 public record LocalVolumeRequests(EngineProxy engineProxy) {
 
-  /** The engine's response to the unchanged request. */
   public CompletionStage<ApiResponse> answer(ApiRequest request) {
     return RelayedRequests.send(engineProxy, request, request.rawQuery(), request.body())
         .thenApply(RelayedRequests::answer);

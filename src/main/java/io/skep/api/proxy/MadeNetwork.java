@@ -15,8 +15,9 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * A network on a node's engine that was created for tasks on a swarm network. To the engine it is
- * an ordinary network; clients see the swarm network, with the details from this node.
+ * Converts the JSON of a backing network, which Skep creates on a node's engine for the tasks on a
+ * swarm network. To the engine it is an ordinary network; clients see the swarm network, with the
+ * details from this node.
  */
 public final class MadeNetwork {
   private MadeNetwork() {}
@@ -28,8 +29,8 @@ public final class MadeNetwork {
   }
 
   /**
-   * Converts such a network for clients. Any other network is returned unchanged, but for the
-   * node's labels on the gateway network.
+   * Rewrites a backing network's JSON in place to look like its swarm network. Other networks are
+   * unchanged, except that Skep's own labels are removed from the gateway network.
    */
   public static JsonNode shown(JsonNode network) {
     if (isGateway(network) && network.get("Labels") instanceof ObjectNode labels) {

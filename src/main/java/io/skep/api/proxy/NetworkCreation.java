@@ -16,8 +16,6 @@ import org.apache.pekko.util.ByteString;
 public final class NetworkCreation implements Handler {
 
   private static final ApiVersion ALWAYS_CHECKED = new ApiVersion(1, 44);
-
-  /** The first version in which IPv4 can be disabled for a network. */
   private static final ApiVersion WITHOUT_IPV4 = new ApiVersion(1, 48);
 
   private final EngineProxy engineProxy;

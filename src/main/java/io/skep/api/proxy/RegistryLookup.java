@@ -26,21 +26,18 @@ import java.util.concurrent.TimeoutException;
 import org.apache.pekko.util.ByteString;
 
 /**
- * Queries registries through the local engine, which knows the mirrors, proxies and root
- * certificates.
+ * Queries image registries through the local Docker Engine, which knows the mirrors, proxies and
+ * root certificates. A <em>login</em> is the value of an {@code X-Registry-Auth} header.
  */
 public final class RegistryLookup implements RegistryEngine, LoginCheck {
   private static final String AUTH = "X-Registry-Auth";
-
-  /** How long a request waits for a registry to judge a login, in seconds. */
   private static final int CHECK = 10;
 
-  /** Timeout for finding a digest, in seconds; the same as in Docker Swarm's manager. */
+  /** The same timeout as Docker Swarm's manager uses to find a digest. */
   private static final int PATIENCE = 20;
 
   private final EngineProxy engineProxy;
 
-  /** Uses this engine. */
   public RegistryLookup(EngineProxy engineProxy) {
     this.engineProxy = engineProxy;
   }
@@ -56,7 +53,7 @@ public final class RegistryLookup implements RegistryEngine, LoginCheck {
         .thenCompose(login -> ask(image, login));
   }
 
-  /** Gives a client's lookup of an image the login with which the node would pull it. Blocks. */
+  /** Adds the login that a pull on this node would use to a client's image lookup. Blocks. */
   RequestHead withLogin(RequestHead head, RequestTarget target) {
     if (!head.method().equals("GET") || !head.target().contains("/distribution/")) {
       return head;
@@ -76,6 +73,7 @@ public final class RegistryLookup implements RegistryEngine, LoginCheck {
     return head.withHeaders(login.isEmpty() ? others : others.with(AUTH, login));
   }
 
+  /** Selects the client's login or one of the node's, passing over those that are refused. */
   private String login(String image, String sent) {
     NodeLogins logins = engineProxy.logins();
     try {
@@ -97,7 +95,7 @@ public final class RegistryLookup implements RegistryEngine, LoginCheck {
   @Override
   public Verdict of(String image, String login) {
     if (PinnedImage.of(image).isPresent()) {
-      return Verdict.UNKNOWN; // It is in no registry.
+      return Verdict.UNKNOWN; // An image pinned on a node is in no registry.
     }
     try {
       var _ = await(ask(image, login), CHECK);

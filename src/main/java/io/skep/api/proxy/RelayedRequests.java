@@ -9,13 +9,14 @@ import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import org.apache.pekko.util.ByteString;
 
-/** Forwards complete requests to the engine and converts its responses. */
+/** Forwards buffered requests to Docker Engine, and converts its responses. */
 public final class RelayedRequests {
 
-  /** Headers that concern only one connection, or that are computed again from the body. */
+  /** Headers that concern only one connection, or that are recomputed from the body. */
   private static final Set<String> OF_THE_CONNECTION =
       Set.of("host", "content-length", "transfer-encoding", "connection", "expect");
 
+  /** Response headers that Skep's server sets itself. */
   private static final Set<String> OF_THE_FRAME =
       Set.of(
           "api-version",
@@ -42,7 +43,6 @@ public final class RelayedRequests {
         body);
   }
 
-  /** Converts the engine's response. */
   public static ApiResponse answer(EngineClient.Answer answer) {
     return new ApiResponse(
         answer.head().status(),

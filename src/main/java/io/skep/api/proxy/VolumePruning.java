@@ -25,7 +25,7 @@ import java.util.regex.Pattern;
 
 /**
  * Prunes volumes. Since API 1.42, named volumes are kept unless {@code all} is set. The volumes are
- * removed one by one if the engine is older than that, or if services need some of its volumes.
+ * removed one by one if the engine is older than that, or if services need some of them.
  */
 final class VolumePruning implements Handler {
 
@@ -79,7 +79,7 @@ final class VolumePruning implements Handler {
           request,
           engineLacksAll
               ? filterQuery(filters)
-              : request.rawQuery()); // It refuses an unknown filter.
+              : request.rawQuery()); // The engine rejects an unknown filter itself.
     }
     List<String> unwanted = filters.getOrDefault("label!", List.of());
     Map<String, List<String>> listed = new HashMap<>(filters);
@@ -122,7 +122,7 @@ final class VolumePruning implements Handler {
     return sizes;
   }
 
-  /** The engine prunes no volume of another driver, and none with options. */
+  /** Returns sizes by name. Like the engine, skips volumes with options or a non-local driver. */
   private static Map<String, Long> unused(
       JsonNode volumes, boolean alsoNamed, List<String> unwanted, Map<String, Long> sizes) {
     Map<String, Long> unused = new LinkedHashMap<>();
@@ -147,9 +147,7 @@ final class VolumePruning implements Handler {
         : labels.path(label.substring(0, equals)).asText("").equals(label.substring(equals + 1));
   }
 
-  /**
-   * Removes the volumes. The engine refuses those that came into use meanwhile; they are skipped.
-   */
+  /** Removes the volumes, skipping those that the engine refuses because they are in use by now. */
   private CompletionStage<ApiResponse> removeAll(
       ApiRequest request, boolean named, Map<String, Long> volumes) {
     ObjectNode report = JsonNodeFactory.instance.objectNode();
@@ -172,7 +170,7 @@ final class VolumePruning implements Handler {
     return done.thenApply(finished -> ApiResponse.json(200, finished));
   }
 
-  /** Asks for the spared volumes anew, as a deployment or a move may have begun since the list. */
+  /** Rechecks first, because a deployment or volume move may have begun to need the volume. */
   private CompletionStage<Boolean> remove(ApiRequest request, boolean named, String name) {
     return spared
         .apply(named)

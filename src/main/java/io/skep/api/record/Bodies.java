@@ -10,11 +10,11 @@ import java.util.function.Function;
 import java.util.stream.Stream;
 import org.apache.pekko.util.ByteString;
 
-/** Picks from the bodies of requests and responses what may be recorded. */
+/** Extracts from request and response bodies the details that may go into the audit log. */
 public final class Bodies {
   private Bodies() {}
 
-  /** Returns the JSON; a missing node if it is none, which the handler will say. */
+  /** Parses JSON; returns a missing node if malformed, because the handler reports that error. */
   static JsonNode parse(ByteString body) {
     try {
       return body.isEmpty() ? MissingNode.getInstance() : Json.tree(body);
@@ -23,7 +23,7 @@ public final class Bodies {
     }
   }
 
-  /** Finds a field as an engine does: in any case, and the last one counts. */
+  /** Finds a field as Docker Engine does: ignoring case, and the last duplicate wins. */
   static JsonNode field(JsonNode object, String name) {
     return object
         .propertyStream()
@@ -38,7 +38,7 @@ public final class Bodies {
         : list.valueStream().map(JsonNode::asText).toList();
   }
 
-  /** Returns a word with its value; nothing if there is no value. */
+  /** Returns the label followed by the value, or nothing if the value is empty. */
   static Stream<String> detail(String word, JsonNode value) {
     String text = value.asText("");
     return text.isEmpty() ? Stream.empty() : Stream.of(word + " " + text);
@@ -48,7 +48,7 @@ public final class Bodies {
     return field(config, "Privileged").asBoolean() ? Stream.of("privileged") : Stream.empty();
   }
 
-  /** Describes an exec, with only the names of its variables. */
+  /** Describes an exec. Lists the names of its environment variables, but not their values. */
   public static List<String> ofExec(JsonNode exec) {
     return Stream.of(
             detail("user", field(exec, "User")),
@@ -58,7 +58,7 @@ public final class Bodies {
         .toList();
   }
 
-  /** Describes a new container by its image and by what it reaches. */
+  /** Describes a new container by its image, privileged mode, bind mounts and volumes. */
   static List<String> ofContainer(JsonNode container) {
     JsonNode host = field(container, "HostConfig");
     Stream<String> sources =
@@ -77,7 +77,7 @@ public final class Bodies {
         .toList();
   }
 
-  /** Names what a prune has removed, given the names that containers had by their ids. */
+  /** Lists the objects that a prune has removed; {@code containers} maps IDs to names. */
   static List<String> ofPruned(JsonNode answer, Map<String, String> containers) {
     return Stream.of(
             texts(answer.path("VolumesDeleted")).stream(),
@@ -91,7 +91,6 @@ public final class Bodies {
         .toList();
   }
 
-  /** Returns an id as the Docker CLI lists it. */
   private static String brief(String id) {
     String digits = id.substring(id.indexOf(':') + 1);
     return digits.substring(0, Math.min(12, digits.length()));

@@ -18,7 +18,7 @@ import java.util.Objects;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** Collects what is recorded of one request. Not thread-safe. */
+/** Builds the audit log record of one API request. Not thread-safe. */
 final class Description {
   private final IncomingRequest request;
   private final Operation operation;
@@ -32,7 +32,7 @@ final class Description {
   private Subject subject;
   private @Nullable List<String> command;
 
-  /** Reads the request; its body only where that is small and names the object. */
+  /** Reads the request's query, and its body only where that is small and names the object. */
   Description(IncomingRequest request, Operation operation, Subjects subjects, String id)
       throws IOException {
     this.request = request;
@@ -61,6 +61,7 @@ final class Description {
     };
   }
 
+  /** Collects the object's name and the details that are specific to the operation. */
   private void read() throws IOException {
     switch (action + " " + operation.kind()) {
       case "create container" -> {
@@ -97,7 +98,7 @@ final class Description {
       }
       case "change address" -> name(Bodies.texts(Bodies.field(body(), "address")));
       case "take backup" ->
-          // Public keys. A backup is recorded only once they have proved to be that.
+          // Safe to record: a backup is logged only after these were validated as public keys.
           Bodies.texts(body().path("recipients")).forEach(key -> details.add("for " + key));
       default -> {}
     }
@@ -107,6 +108,7 @@ final class Description {
     return Bodies.parse(request.body());
   }
 
+  /** Returns a query parameter's values, and removes it so that it is not recorded twice. */
   private List<String> take(String parameter) {
     return Objects.requireNonNullElse(parameters.remove(parameter), List.<String>of()).stream()
         .filter(value -> !value.isEmpty())
@@ -120,13 +122,12 @@ final class Description {
     }
   }
 
-  /** Whether the end of the response tells what was removed, or that the work has failed. */
+  /** Whether only the end of the response shows what was removed, or that the work failed. */
   boolean needsWholeAnswer() {
     return Set.of("prune", "build", "pull", "import", "push", "load", "install", "upgrade")
         .contains(action);
   }
 
-  /** Adds what only the response tells. */
   void learn(JsonNode answer) {
     String made = answer.path("Id").asText("");
     if (action.equals("create") && !made.isEmpty()) {
@@ -140,12 +141,12 @@ final class Description {
       details.add("image " + said.substring(said.lastIndexOf(' ') + 1));
     }
     if (answer.has("errorDetail") || answer.has("error")) {
-      details.addFirst(RequestServed.FAILED); // the message may quote a secret
+      details.addFirst(RequestServed.FAILED); // Not the error message, which may quote a secret.
     }
     details.addAll(Bodies.ofPruned(answer, containers));
   }
 
-  /** Returns the record; the status is 0 while it is not known. */
+  /** Returns the record; {@code status} is the HTTP status, or 0 while that is unknown. */
   RequestRecord record(Principal client, int status) {
     return new RequestRecord(
         id,

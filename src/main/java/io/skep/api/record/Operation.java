@@ -11,17 +11,17 @@ import java.util.Map;
 import java.util.Objects;
 
 /**
- * What a request does, in the words of the log: a row of {@code operations.txt}.
+ * What an API request does, as the audit log describes it: a row of {@code operations.txt}.
  *
- * @param name the object as the path names it; empty if it names none
- * @param parameters those of the query that are recorded
+ * @param name the object named in the path; empty if the path names none
+ * @param parameters the names of the query parameters to record
  */
 record Operation(String action, String kind, String name, List<String> parameters) {
   private record Row(String method, RoutePattern path, Operation operation) {}
 
   private static final List<Row> ROWS = read();
 
-  /** Returns the operation; one without a row is described by its method and path. */
+  /** Looks up a request's operation; without a matching row, describes it by method and path. */
   static Operation of(String method, RequestTarget target) {
     List<String> segments = target.segments();
     for (Row row : ROWS) {

@@ -21,11 +21,14 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.pekko.util.ByteString;
 
-/** Records the requests that this node serves and that leave no event of their own. Blocks. */
+/**
+ * Writes audit log records for the requests that this node serves and that cause no swarm event of
+ * their own. Its methods block.
+ */
 public final class Recorder {
   /**
-   * How long a request that is about the swarm waits for records, so that its client finds them in
-   * the log. Requests to the engine never wait.
+   * How long a request about the swarm waits for its records to reach the log, so that the client
+   * can find them there. Requests to the engine never wait.
    */
   private static final Duration DELIVERY = Duration.ofSeconds(3);
 
@@ -37,11 +40,7 @@ public final class Recorder {
   private final Function<String, Optional<Principal>> sessions;
   private final IdSource ids = new IdSource(new SecureRandom());
 
-  /**
-   * Creates it for a daemon.
-   *
-   * @param sessions finds the user of a session of the dashboard by its token
-   */
+  /** {@code sessions} finds the user of a dashboard session by its token. */
   public Recorder(
       RequestLog log,
       SwarmLifecycle lifecycle,
@@ -53,14 +52,14 @@ public final class Recorder {
     this.sessions = sessions;
   }
 
-  /** Lets this node's records reach the log before a client reads that. */
+  /** Waits for this node's pending records to reach the log, before a client reads the log. */
   public void beforeHistoryIsRead() {
     if (lifecycle.manager().isPresent()) {
       log.awaitDelivery(DELIVERY);
     }
   }
 
-  /** Records a request that was let in, as its route demands. */
+  /** Records an authorized request in the way that its route specifies. */
   public void record(IncomingRequest request, Recording recording) throws IOException {
     boolean here =
         switch (recording) {
@@ -85,7 +84,7 @@ public final class Recorder {
             }
           });
     } else if (operation.is("leave", "swarm") && wouldLeave(request)) {
-      // Afterwards there is no swarm to tell.
+      // Record in advance, because after leaving, the node cannot reach the swarm's log.
       log.add(describe(request, operation).record(request.principal(), 0));
       log.awaitDelivery(DELIVERY);
     } else if (recording != Recording.EITHER || isOfThisNode(request, operation)) {
@@ -159,7 +158,7 @@ public final class Recorder {
     log.awaitDelivery(DELIVERY);
   }
 
-  /** Keys that a client has not read before are recorded at once, even if it polls. */
+  /** Records that keys were read. Repeated reads of the same keys by a client are merged. */
   private void keys(RequestRecord record, Stream<JsonNode> shown) {
     String keys = shown.map(key -> key.asText("")).collect(Collectors.joining());
     if (!keys.isEmpty()) {

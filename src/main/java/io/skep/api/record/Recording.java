@@ -2,23 +2,23 @@ package io.skep.api.record;
 
 import java.util.Arrays;
 
-/** How the requests of a route get into the log: a column of {@code routes.txt}. */
+/** How the requests of a route get into the audit log: a column of {@code routes.txt}. */
 public enum Recording {
-  /** The events of the swarm's object that it changes name its principal. */
+  /** The request changes a swarm object, whose events already name the principal. */
   EVENTS("events"),
-  /** It changes something of one node, which records the request with its outcome. */
+  /** The request changes something on one node, which records the request and its outcome. */
   REQUEST("request"),
-  /** As {@link #EVENTS} if it is about the swarm, and as {@link #REQUEST} if about one node. */
+  /** Like {@link #EVENTS} for a swarm object, and like {@link #REQUEST} for a node-local one. */
   EITHER("either"),
-  /** It leads into a container. */
+  /** The request reaches into a container: exec, attach, kill or copy. */
   ENTRY("entry"),
-  /** It starts a one-off task, which the leader records before it creates it. */
+  /** The request starts a one-off task, which the leader records before creating the task. */
   RUN("run"),
-  /** Its answer has keys, tokens or a copy of data. It is recorded if it has handed them out. */
+  /** The response contains keys, tokens or a copy of data. Recorded if the request succeeds. */
   HANDOUT("handout"),
-  /** Not recorded, as it changes nothing and hands out none of these. */
+  /** Not recorded, because the request changes nothing and discloses no keys, tokens or data. */
   READ("no:read"),
-  /** Not recorded, as it is a step of an exec, an attach or a sign-in, which is recorded. */
+  /** Not recorded, because it is only a step of a recorded exec, attach or sign-in. */
   STEP("no:step");
 
   private final String cell;
@@ -27,7 +27,7 @@ public enum Recording {
     this.cell = cell;
   }
 
-  /** Reads a cell of the table; throws {@link IllegalArgumentException} for an unknown one. */
+  /** Parses a value of the column; throws {@link IllegalArgumentException} if it is unknown. */
   public static Recording parse(String cell) {
     return Arrays.stream(values())
         .filter(each -> each.cell.equals(cell))

@@ -23,14 +23,17 @@ import java.util.concurrent.TimeoutException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Finds out which objects requests mean, before they are carried out and the objects are gone. */
+/**
+ * Resolves the name or ID in a request to the object that it refers to, for the audit log. Runs
+ * before the request is executed, because the request may remove the object.
+ */
 final class Subjects {
   private static final Logger LOG = LoggerFactory.getLogger(Subjects.class);
 
-  /** An engine may hang on just the container that the client wants to kill. */
+  /** Short, because the engine may hang on the very container that the client wants to kill. */
   private static final long PATIENCE_SECONDS = 5;
 
-  /** An object; what is not known of it is empty. */
+  /** The object that a request refers to; unknown fields are empty. */
   record Subject(String name, String id, String task, String service, String serviceName) {
     static Subject named(String name, String id) {
       return new Subject(name, id, "", "", "");
@@ -45,7 +48,7 @@ final class Subjects {
     this.lifecycle = lifecycle;
   }
 
-  /** Returns the object; one that is not found has only the name that was asked for. */
+  /** Returns the object; if it is not found, the result has only the requested name. */
   Subject find(String kind, String asked) {
     Optional<Subject> found =
         asked.isEmpty()
@@ -65,7 +68,7 @@ final class Subjects {
     String task = TaskLabels.taskId(shown.path("Name"), labels);
     String name = shown.path("Name").asText().replaceFirst("^/", "");
     String id = shown.path("Id").asText();
-    // An image that was committed from a task gives its labels to plain containers.
+    // Check the name too: an image committed from a task passes its labels to other containers.
     return task.isEmpty() || !name.endsWith("." + task)
         ? Subject.named(name, id)
         : new Subject(
@@ -87,7 +90,7 @@ final class Subjects {
         .map(it -> Subject.named(it.path("Name").asText(), it.path("Id").asText()));
   }
 
-  /** Returns the network of the swarm that is surely meant; empty on workers. */
+  /** Finds a swarm network by its name or at least 12 characters of its ID; empty on workers. */
   Optional<Subject> swarmNetwork(String asked) {
     return view().stream()
         .flatMap(view -> view.shared().networks().entrySet().stream())

@@ -1,4 +1,4 @@
-/** Describes the requests of clients for the log; see {@code docs/reference/history.md}. */
+/** Records client requests in the audit log; see {@code docs/reference/history.md}. */
 @NullMarked
 package io.skep.api.record;
 

@@ -34,9 +34,9 @@ public final class ErrorResponses {
   }
 
   /**
-   * Like {@link #requireDone}, for removals. If several clients remove an object at once, its
-   * entity reports success to all of them, taking the later ones for repetitions. Here only one
-   * request succeeds; the others are refused with {@code gone}.
+   * Like {@link #requireDone}, for removals. If several clients remove an object concurrently, its
+   * entity reports success to all of them, treating the later commands as retries. This method lets
+   * only the first succeed, and rejects the others with {@code gone}.
    */
   public static void requireRemoved(CommandResult commandResult, Rejection gone) {
     requireDone(commandResult);
@@ -45,7 +45,7 @@ public final class ErrorResponses {
     }
   }
 
-  /** Throws {@link ApiException} if there is a reason to refuse. */
+  /** Throws {@link ApiException} if a rejection is present. */
   public static void require(Optional<? extends Rejection> fault) {
     fault.ifPresent(
         found -> {

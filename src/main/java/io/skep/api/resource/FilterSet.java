@@ -42,10 +42,7 @@ public record FilterSet(Map<String, List<String>> values) {
     return wanted.isEmpty() || any(wanted, text.get()::equals);
   }
 
-  /**
-   * Whether the text equals one of the values, ignoring case; true if there is no filter of this
-   * kind.
-   */
+  /** Like {@link #exact}, but ignores case. */
   public boolean word(String kind, Supplier<String> text) {
     List<String> wanted = of(kind);
     return wanted.isEmpty() || any(wanted, text.get()::equalsIgnoreCase);

@@ -3,11 +3,14 @@ package io.skep.api.resource;
 import io.skep.api.gate.Gate;
 import io.skep.api.http.Handler;
 
-/** Keeps the lists of a limited client on this manager, as the leader would show everything. */
+/**
+ * Serves a read on this manager if the client may see only some of the objects. Such a request
+ * cannot be forwarded, because the leader would return all objects.
+ */
 public final class LimitedReads {
   private LimitedReads() {}
 
-  /** Like {@link Gate#reading}, but a request whose response is limited is never passed on. */
+  /** Like {@link Gate#reading}, but never forwards a request whose response must be filtered. */
   public static Handler reading(Gate gate, Handler handler) {
     Handler anywhere = gate.reading(handler);
     Handler here = gate.viewing(handler);

@@ -18,13 +18,13 @@ import java.util.function.Supplier;
 public final class Mutations {
   private Mutations() {}
 
-  /** Changes one object, given as the client has named it. */
+  /** Changes one object, identified by the name or ID that the client sent. */
   @FunctionalInterface
   public interface OfObject {
     CompletionStage<ApiResponse> run(ActiveSwarm swarm, ApiRequest request, String asked);
   }
 
-  /** Returns the handler that runs a mutation of the object in the only variable of its path. */
+  /** Returns a handler that mutates the object named by the only variable in the path. */
   public static Handler ofObject(Gate gate, EntityKind kind, OfObject mutation) {
     return request -> {
       ActiveSwarm swarm = gate.manager();

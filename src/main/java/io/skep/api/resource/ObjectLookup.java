@@ -21,17 +21,13 @@ import java.util.function.Function;
 public final class ObjectLookup {
   private ObjectLookup() {}
 
-  /** An object with its id. */
   public record Found<K, T>(K id, Versioned<T> entry) {
-    /** The object. */
     public T value() {
       return entry.value();
     }
   }
 
-  /**
-   * Returns the service; throws {@link ApiException} 404 if there is none, 400 if several match.
-   */
+  /** Returns the service; throws {@link ApiException} 404 if none matches, 400 if several do. */
   public static Found<ServiceId, Service> service(SwarmView view, String asked) {
     return exact(view.services(), ServiceId::new, asked)
         .or(
@@ -80,7 +76,7 @@ public final class ObjectLookup {
     return hostname == null ? "" : hostname;
   }
 
-  /** Returns the object with this id, in a time that does not depend on how many there are. */
+  /** Returns the object with exactly this ID, without scanning the map. */
   public static <K, T> Optional<Found<K, T>> exact(
       Map<K, Versioned<T>> all, Function<String, K> key, String asked) {
     return Optional.of(asked)

@@ -20,11 +20,7 @@ public final class Versions {
 
   private Versions() {}
 
-  /**
-   * Parses the parameter.
-   *
-   * @param kind the kind of object for the error message: service, node, swarm
-   */
+  /** Parses the parameter; {@code kind} names the type of object in error messages. */
   public static long parse(ApiRequest request, String kind) {
     String text = request.query().text("version");
     if (!DIGITS.matcher(text).matches()) {
@@ -44,10 +40,7 @@ public final class Versions {
             .formatted(kind, text, text, why));
   }
 
-  /**
-   * Throws {@link ApiException} if the desired state has changed since this version, or if the
-   * version does not exist yet.
-   */
+  /** Throws if the desired state has changed since this version, or the version is too new. */
   public static void require(Versioned<?> entry, long version) {
     if (version < entry.desiredIndex() || version > entry.index()) {
       throw outOfSequence();

@@ -1,4 +1,4 @@
-/** What the routes of all resources share: look-ups, filters, versions and errors. */
+/** Code shared by the routes of all resources: lookups, filters, versions and errors. */
 @NullMarked
 package io.skep.api.resource;
 

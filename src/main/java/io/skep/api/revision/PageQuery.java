@@ -6,21 +6,17 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * The page of revisions that a request asks for.
+ * The page of a service's revisions that a request asks for.
  *
  * @param before the page ends before this revision
- * @param limit the most lines
- * @param fold whether consecutive runs, or scalings, are one line
+ * @param limit the maximum number of lines
+ * @param fold whether consecutive scheduled runs, or automatic scalings, merge into one line
  */
 record PageQuery(long before, int limit, boolean fold) {
   private static final int USUAL = 50;
   private static final int MOST = 1_000;
 
-  /**
-   * Reads the parameters; throws {@link ApiException} 400.
-   *
-   * @return empty if there is none, which asks for all revisions
-   */
+  /** Parses the query; empty if it has no paging parameter, which requests all revisions. */
   static Optional<PageQuery> of(Query query) {
     if (Stream.of("before", "limit", "fold").allMatch(name -> query.value(name).isEmpty())) {
       return Optional.empty();

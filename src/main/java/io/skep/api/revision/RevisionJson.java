@@ -16,15 +16,14 @@ import java.util.List;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
-/** Renders a line in the list of a service's revisions. */
+/**
+ * Renders one line in the list of a service's revisions: a single revision, or a series of
+ * automatic revisions (scheduled runs or scalings) folded into one line.
+ */
 final class RevisionJson {
   private RevisionJson() {}
 
-  /**
-   * Renders a line.
-   *
-   * @param before the revision to compare with; null if there is none that the client may read
-   */
+  /** {@code before} is the revision to compare with; null if the client may read none. */
   static ObjectNode of(Line line, @Nullable Revision before, long newest, Differences specs) {
     Revision revision = line.revision();
     ObjectNode json = Json.object();

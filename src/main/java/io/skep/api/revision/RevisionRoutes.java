@@ -48,7 +48,7 @@ import java.util.stream.Stream;
 
 /**
  * {@code GET /skep/v1/services/{id}/revisions} and {@code POST /skep/v1/services/{id}/rollback}:
- * lists the specs that a service has had, all or a page of them, and returns it to any of them.
+ * lists the specs that a service has had, and rolls the service back to any of them.
  */
 public final class RevisionRoutes {
   private static final int GONE = 410;
@@ -57,18 +57,12 @@ public final class RevisionRoutes {
   private final Idempotency keyed;
   private final Executor reader;
 
-  /**
-   * Creates the routes.
-   *
-   * @param reader runs tasks that read from disk
-   */
   public RevisionRoutes(Gate gate, Idempotency keyed, Executor reader) {
     this.gate = gate;
     this.keyed = keyed;
     this.reader = reader;
   }
 
-  /** Adds the routes to the table. */
   public Router.Builder addTo(Router.Builder routes) {
     return routes
         .get("/skep/v1/services/{id}/revisions", gate.reading(gate.ofView(this::list)))
@@ -146,7 +140,7 @@ public final class RevisionRoutes {
         .orElseThrow(() -> LostHistory.notFound(view, "service " + id.value() + " not found"));
   }
 
-  /** Earlier revisions may name networks that are gone, whose first events have their names. */
+  /** Maps network IDs to names; a removed network's name is read from its first event. */
   private static UnaryOperator<String> networks(SwarmHistory history, SwarmView view) {
     Map<String, String> names = new HashMap<>();
     return network ->

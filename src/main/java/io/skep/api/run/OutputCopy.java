@@ -7,11 +7,9 @@ import java.time.Instant;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Copies what a container writes to its client, on a thread of its own and at the client's pace.
- */
+/** Copies a container's output to a client on its own thread, as fast as the client reads. */
 final class OutputCopy implements AutoCloseable {
-  /** Without a terminal, each piece begins with its stream, three zeros and its length. */
+  /** Without a TTY, each frame starts with a stream number, three zero bytes and its length. */
   private final ByteBuffer header = ByteBuffer.allocate(8);
 
   private final RunContainer.Attached from;
@@ -74,12 +72,12 @@ final class OutputCopy implements AutoCloseable {
     return Objects.requireNonNull(endedAt);
   }
 
-  /** Whether the other side has ended the stream in order. */
+  /** Whether the stream has ended cleanly, at a frame boundary. */
   boolean isWhole() {
     return hasEnded() && !broken;
   }
 
-  /** Whether nothing has come for so long, although the client would have taken it. */
+  /** Whether no output has arrived for this long, not counting time blocked on the client. */
   boolean isSilentFor(Duration time) {
     return !writes && System.nanoTime() - readsSince >= time.toNanos();
   }

@@ -22,17 +22,17 @@ import org.apache.pekko.util.ByteString;
  * the engine refuses or cannot be reached.
  */
 record RunContainer(PassThrough engine, boolean isLocal, String name) {
-  /** The engine always has such keys, and its own would hold back the Control-P of editors. */
+  /** The engine cannot disable detach keys, and its default would swallow Ctrl-P in editors. */
   private static final String UNLIKELY_KEYS = "ctrl-%5E,ctrl-%40,ctrl-%5E,ctrl-%40,ctrl-_";
 
-  /** A connection that the engine has taken over. */
+  /** A connection that the engine has upgraded to a raw stream. */
   record Attached(Duplex connection, MessageInput bytes) {}
 
   Attached attachOutput() {
     return attach("stdout=1&stderr=1");
   }
 
-  /** On a connection of its own, which breaks if the command ends before it has read everything. */
+  /** Uses a separate connection, which breaks if the command exits before reading all input. */
   Duplex attachInput() {
     return attach("stdin=1&detachKeys=" + UNLIKELY_KEYS).connection();
   }
@@ -60,7 +60,7 @@ record RunContainer(PassThrough engine, boolean isLocal, String name) {
     }
   }
 
-  /** By its node's clock; empty if it has not ended. */
+  /** Returns when the container exited, by its node's clock; empty if it has not exited. */
   Optional<Instant> endedAt() {
     try {
       JsonNode state = Json.tree(call("GET", "json")).path("State");

@@ -33,15 +33,16 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the manager of a client has the leader do for a one-off task. That manager chooses the
- * task's id, so each order can be sent again to the next leader.
+ * The internal requests ("orders") for a one-off task that the client's manager sends to the
+ * leader: create the task, set its desired state, renew its lease. The client's manager chooses the
+ * task's ID, so that each request can be retried with a new leader.
  */
 public final class RunOrders {
   private static final String CREATE = InternalRequest.PREFIX + "run/create";
   private static final String DESIRE = InternalRequest.PREFIX + "run/desire";
   private static final String RENEW = InternalRequest.PREFIX + "run/renew";
 
-  /** The task, and the client's request, to which all its events lead back. */
+  /** The task, and the client request that all of the task's events name as their cause. */
   record Run(TaskId task, String principal, String cause, @Nullable Approved approved) {
     static Run of(TaskId task, Meta meta) {
       return new Run(task, meta.principal().toString(), meta.cause().value(), meta.approved());
@@ -52,7 +53,7 @@ public final class RunOrders {
     }
   }
 
-  /** The revision is the one for which the client's rights were checked; 0 for any. */
+  /** {@code revision} is the service revision that the client was authorized for; 0 for any. */
   private record Creation(Run run, String service, long revision, RunRequest request) {}
 
   private record Desire(Run run, TaskState state) {}
@@ -60,13 +61,12 @@ public final class RunOrders {
   private final Gate gate;
   private final Supplier<Leases> leases;
 
-  /** Creates it with the leases that this manager keeps while it leads. */
   public RunOrders(Gate gate, Supplier<Leases> leases) {
     this.gate = gate;
     this.leases = leases;
   }
 
-  /** Adds the leader's routes to those for other managers. */
+  /** Adds the leader's handlers to the internal routes that other managers call. */
   public void addTo(Router.Builder routes) {
     routes
         .post(CREATE, gate.leading(this::onCreate))
@@ -96,7 +96,7 @@ public final class RunOrders {
     return CompletableFuture.supplyAsync(
         () -> {
           ActiveSwarm swarm = gate.manager();
-          // One at a time on this manager, so that several cannot exceed the limit together.
+          // Serialized, so that concurrent runs cannot together exceed the limit on one-off tasks.
           synchronized (RunOrders.class) {
             if (swarm.view().current().task(order.run().task()).isEmpty()) {
               write(swarm, order, decide(swarm.view().current(), order), order.run().meta(request));
@@ -121,7 +121,7 @@ public final class RunOrders {
     };
   }
 
-  /** As for an exec, the record comes first. */
+  /** Writes the audit record before creating the task, as for an exec. */
   private static void write(ActiveSwarm swarm, Creation order, TaskCreated task, Meta meta) {
     TaskId id = order.run().task();
     ContainerEntered entered =

@@ -31,8 +31,9 @@ import java.util.function.Function;
 import java.util.stream.Stream;
 
 /**
- * The routes of {@code skep run}. They stay on the client's manager, so a command outlives a
- * leader. The output is one long response, and input comes in requests of its own.
+ * The routes of {@code skep run}, which runs a command in a one-off task. The manager that the
+ * client contacted serves them, so that a command survives a change of leader. The output is one
+ * long response, and input arrives in separate requests.
  */
 public final class RunRoutes {
   private static final String STEP = "/skep/v1/runs/{id}/";
@@ -54,14 +55,12 @@ public final class RunRoutes {
   private final RunOrders orders;
   private final NodeEngines engines;
 
-  /** Creates the routes of a daemon. */
   public RunRoutes(Gate gate, RunOrders orders, NodeEngines engines) {
     this.gate = gate;
     this.orders = orders;
     this.engines = engines;
   }
 
-  /** Adds the routes to the table. */
   public void addTo(Router.Builder routes) {
     routes
         .post("/skep/v1/services/{id}/run", blocking(this::run))
@@ -75,7 +74,7 @@ public final class RunRoutes {
         CompletableFuture.supplyAsync(() -> handler.apply(request), Thread::startVirtualThread);
   }
 
-  /** Reads the body of a run; throws {@link ApiException} 400 if it is something else. */
+  /** Parses the body of a run request; throws {@link ApiException} 400 if it is invalid. */
   public static RunRequest read(JsonNode body) {
     RunRequest request = DockerMapper.read(body, RunRequest.class);
     Optional<String> fault =
@@ -96,7 +95,7 @@ public final class RunRoutes {
     long revision = BoundedNumber.of(request.query(), "version", 0, Long.MAX_VALUE).orElse(0);
     ApiException.await(gate.upToDate(request));
     ActiveSwarm swarm = gate.manager();
-    // The leader of an earlier release does not know the order.
+    // A leader on an earlier release does not support the request.
     if (!swarm.view().current().allows(Feature.ONE_OFF_TASKS)) {
       throw new ApiException(409, Feature.ONE_OFF_TASKS.refusal().message());
     }

@@ -20,8 +20,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Takes one client through a one-off task that has a node: attaches to the prepared container,
- * starts it, and passes on its output and its end. One thread serves it; others bring input.
+ * One client's session with a one-off task that has been assigned to a node: attaches to the
+ * prepared container, starts it, and streams its output and outcome. One thread runs {@link
+ * #serve}; other threads deliver input, resizes and signals.
  */
 final class RunSession {
   private static final Logger LOG = LoggerFactory.getLogger(RunSession.class);
@@ -29,7 +30,7 @@ final class RunSession {
   private static final Duration NOTICEABLE = Duration.ofSeconds(5);
   private static final Duration SKEW = Duration.ofMillis(500);
 
-  /** How long a connection may take to come, or to bring the rest of the output. */
+  /** How long to wait for a connection, or for the rest of the output. */
   private static final Duration PATIENCE = Duration.ofSeconds(20);
 
   private static final String BROKEN =
@@ -87,7 +88,7 @@ final class RunSession {
                 ? new RunOutcome(outcome.exitCode(), BROKEN)
                 : outcome);
       }
-      // The command would take the end of the connection for the end of its input.
+      // Stay connected until the task stops, or the command would see a normal end of input.
       RunTask.await(PATIENCE, task::isOver);
     } finally {
       disconnect();
@@ -131,7 +132,7 @@ final class RunSession {
     return hasRun;
   }
 
-  /** If that takes a while, tells the client the node's reason, or else the usual one. */
+  /** Waits for a state. If that is slow, reports the task's error or else the default reason. */
   private void await(RunStream client, TaskState state, String usual) {
     String told = "";
     while (!RunTask.await(NOTICEABLE, () -> isOver(client) || task.hasReached(state))) {
@@ -167,7 +168,10 @@ final class RunSession {
     }
   }
 
-  /** A daemon that stops ends the stream in order, and the command may end before it is back. */
+  /**
+   * Whether the container may have run on after its output stream ended. A node's daemon that stops
+   * closes the stream cleanly, and the command may exit before the daemon is back.
+   */
   private boolean hasOutlived(OutputCopy copy) {
     try {
       return container.endedAt().filter(end -> end.isBefore(copy.endedAt().plus(SKEW))).isEmpty();
@@ -176,11 +180,14 @@ final class RunSession {
     }
   }
 
-  /** The output has ended, but the task has not: its report is late, or its daemon has stopped. */
+  /**
+   * Reattaches if the output has ended although the container still runs, as when the node's daemon
+   * restarts. If the container has exited, only the task's status report is late.
+   */
   private void reconnect(RunStream client, OutputCopy ended) {
     try {
       if (container.endedAt().isEmpty()) {
-        // The engine has closed an input that is not a terminal.
+        // Reattach stdin only for a TTY, because the engine has closed any other stdin.
         disconnect();
         incomplete = true;
         connect(client, request.attachStdin() && request.tty());
@@ -226,7 +233,7 @@ final class RunSession {
     }
   }
 
-  /** Takes effect once the container runs. */
+  /** Sets the terminal size, which takes effect once the container runs. */
   void resize(long rows, long columns) {
     unsentSize.set(List.of(rows, columns));
   }
@@ -236,7 +243,7 @@ final class RunSession {
     container.signal(signal);
   }
 
-  /** Blocks while the command does not read. */
+  /** Writes to the command's stdin; blocks while the command does not read. */
   synchronized void type(ByteString bytes, boolean isLast) {
     Duplex open = input;
     if (open == null) {
@@ -251,7 +258,7 @@ final class RunSession {
         open.shutdownOutput();
       }
     } catch (IOException e) {
-      // A tunnel also takes what the command does not read any more, so it must have broken.
+      // A tunnel to another node accepts even unread input, so this error means it broke.
       if (!container.isLocal()) {
         incomplete = true;
       }

@@ -16,11 +16,9 @@ import org.apache.pekko.stream.javadsl.Source;
 import org.apache.pekko.stream.javadsl.SourceQueueWithComplete;
 import org.apache.pekko.util.ByteString;
 
-/** The response to a run: one JSON object a line. Blocks while the client does not read. */
+/** The response to {@code skep run}: one JSON object per line. Blocks on a slow client. */
 final class RunStream {
-  /**
-   * Keeps proxies from closing the connection, and lets each side notice that the other is gone.
-   */
+  /** Keep-alives stop proxies from closing the connection, and reveal a dead peer. */
   private static final Duration QUIET = Duration.ofSeconds(10);
 
   private final SourceQueueWithComplete<ByteString> lines;
@@ -31,7 +29,7 @@ final class RunStream {
     this.closed = lines.watchCompletion().toCompletableFuture();
   }
 
-  /** Returns a response, which the writer fills on a thread of its own. */
+  /** Returns a streaming response, which {@code writer} fills on its own thread. */
   static ApiResponse response(Consumer<RunStream> writer) {
     return ApiResponse.stream(
         200,

@@ -18,7 +18,10 @@ import java.util.function.BooleanSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** A one-off task, as the manager of its client follows it. Holds its lease until it is closed. */
+/**
+ * Tracks a one-off task on the manager that its client is connected to. Renews the task's lease
+ * until closed; the leader removes a task whose lease has expired.
+ */
 final class RunTask implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(RunTask.class);
   private static final Duration GLANCE = Duration.ofMillis(25);
@@ -64,7 +67,7 @@ final class RunTask implements AutoCloseable {
     return outcome().isPresent();
   }
 
-  /** Waits at most so long for a condition, and returns whether it holds. */
+  /** Polls the condition until it holds or the timeout expires; returns whether it holds. */
   static boolean await(Duration limit, BooleanSupplier condition) {
     long start = System.nanoTime();
     while (!condition.getAsBoolean()) {
@@ -77,7 +80,8 @@ final class RunTask implements AutoCloseable {
   }
 
   /**
-   * Renews on threads of its own, so that neither a slow client nor a dead leader holds that up.
+   * Renews the lease periodically. Each renewal has its own thread, so that neither a slow client
+   * nor a dead leader delays the next.
    */
   void keepLease() {
     if (!closed) {
@@ -91,7 +95,7 @@ final class RunTask implements AutoCloseable {
     orders.desire(run, TaskState.COMPLETE);
   }
 
-  /** Has the task stopped and removed. If that fails, the end of its lease does the same. */
+  /** Requests the task's removal. If the request fails, the lease's expiry removes the task. */
   void remove() {
     if (now().isPresent()) {
       attempt(() -> orders.desire(run, TaskState.REMOVE));

@@ -17,7 +17,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
 
-/** Configs. The API returns their payload. */
+/** The config-specific part of the routes for secrets and configs. */
 public final class ConfigKind implements PayloadKind<ConfigId> {
   @Override
   public EntityKind entity() {

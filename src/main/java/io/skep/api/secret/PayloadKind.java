@@ -19,22 +19,16 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
 
-/**
- * The differences between secrets and configs.
- *
- * @param <K> ids
- */
+/** The differences between secrets and configs, which share routes; {@code K} is the ID type. */
 public interface PayloadKind<K extends Comparable<K>> {
-  /** Secret or config. */
   EntityKind entity();
 
   /** Whether the API returns the payload. */
   boolean showsPayload();
 
-  /** Go's name for the type of its spec. */
+  /** The name of the spec's type in Docker's Go code, which appears in error messages. */
   String goName();
 
-  /** The filters that its list supports. */
   Set<String> filters();
 
   /** Returns the part of a client's spec that is stored. */
@@ -49,7 +43,7 @@ public interface PayloadKind<K extends Comparable<K>> {
 
   CompletionStage<CommandResult> ask(Commands commands, K id, PayloadCommand command, Meta meta);
 
-  /** Parses the spec in a body; throws {@link ApiException} 400 if it is none. */
+  /** Parses the spec in a request body; throws {@link ApiException} 400 if it is malformed. */
   default PayloadSpec sentSpec(JsonNode body) {
     return kept(PayloadRequest.read(body, this).spec());
   }

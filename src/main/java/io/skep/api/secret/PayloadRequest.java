@@ -21,9 +21,7 @@ record PayloadRequest(
     @Nullable LogDriver templating) {
   private static final int GROUP = 4;
 
-  /**
-   * Parses a body. Both kinds use this record, so errors get the name of Go's type for the kind.
-   */
+  /** Parses a body. Errors name Docker's Go type for the kind instead of this record. */
   static PayloadRequest read(JsonNode body, PayloadKind<?> kind) {
     try {
       return DockerMapper.read(body, PayloadRequest.class);

@@ -35,11 +35,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;
 
-/**
- * The routes for secrets or for configs.
- *
- * @param <K> ids
- */
+/** The routes for either secrets or configs; {@code K} is the type of their IDs. */
 public final class PayloadRoutes<K extends Comparable<K>> {
   private static final Pattern VERSION = Pattern.compile("[0-9]{1,18}");
 
@@ -145,7 +141,7 @@ public final class PayloadRoutes<K extends Comparable<K>> {
         });
   }
 
-  /** Fails if the secret has a driver that this manager, the leader, could not call. */
+  /** Fails if the secret names a driver that this manager, the leader, cannot call. */
   private static CompletionStage<Void> requireDriver(ActiveSwarm swarm, PayloadSpec spec) {
     LogDriver driver = spec.driver();
     String name = driver == null ? null : driver.name();

@@ -17,7 +17,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
 
-/** Secrets. The API never returns their payload. */
+/** The secret-specific part of the routes for secrets and configs. */
 public final class SecretKind implements PayloadKind<SecretId> {
   @Override
   public EntityKind entity() {

@@ -45,8 +45,8 @@ import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Answers requests with {@code ?dryRun=true}: shows what a command would change and where each task
- * would be placed. The same rules run on a copy of the view; nothing is written.
+ * Handles service requests with {@code ?dryRun=true}: shows what a command would change and where
+ * each task would be placed. The real rules run on a copy of the swarm's state; nothing is written.
  */
 public final class DryRun {
   private static final int MILLIS = 1000;
@@ -98,7 +98,7 @@ public final class DryRun {
             });
   }
 
-  /** Describes what a change to something else would do to the tasks of a service. */
+  /** Describes how another change, such as a node's drain, would affect a service's tasks. */
   public static ObjectNode effects(SwarmView view, ServiceId id, Forecast.Outcome outcome) {
     Service service = view.service(id).orElseThrow().value();
     return new DryRun(view, id, service, outcome)

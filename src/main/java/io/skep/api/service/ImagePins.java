@@ -40,7 +40,7 @@ public final class ImagePins {
     this.gate = gate;
   }
 
-  /** Wraps a handler: it gets services with a resolved image, or the response gets a warning. */
+  /** Wraps a handler to pin the image to its digest, or else add a warning to the response. */
   public Handler pinning(Handler handler) {
     return request -> isOfOldClient(request) ? pinned(request, handler) : handler.handle(request);
   }
@@ -80,9 +80,7 @@ public final class ImagePins {
     return Optional.empty();
   }
 
-  /**
-   * The registry credentials that the client sent; for an update without any, those of the service.
-   */
+  /** The client's registry credentials; for an update without any, the service's stored ones. */
   private String auth(ApiRequest request) {
     String sent = ServiceWrite.sentAuth(request).orElse("");
     if (!sent.isEmpty() || !request.variables().containsKey("id")) {

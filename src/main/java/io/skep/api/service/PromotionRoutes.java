@@ -35,9 +35,9 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
-/** Promotes the canaries of a service, or those of all services of a stack. */
+/** Promotes the canaries of a service or of a whole stack, so that the update continues. */
 public final class PromotionRoutes {
-  /** The field in which the access filter gives the revisions that it has judged, by service id. */
+  /** The body field in which access control maps service IDs to the revisions it authorized. */
   public static final String JUDGED = "judged";
 
   private final Gate gate;
@@ -56,7 +56,7 @@ public final class PromotionRoutes {
     return gate.changing(handler, handler);
   }
 
-  /** Returns the services of a stack whose canaries wait, by name. */
+  /** Returns the services of a stack whose canaries await promotion, sorted by name. */
   public static List<ServiceId> waitingIn(SwarmView view, String stack) {
     return view.services().entrySet().stream()
         .filter(each -> each.getValue().value().awaitsPromotion())
@@ -105,7 +105,7 @@ public final class PromotionRoutes {
     return request.jsonOrEmpty().path(JUDGED);
   }
 
-  /** Promotes none if one would be refused. */
+  /** Promotes the services; checks all first, so that none is promoted if one is rejected. */
   private static CompletionStage<ApiResponse> promote(
       ActiveSwarm swarm, SwarmView view, ApiRequest request, List<ServiceId> ids) {
     ObjectNode result = Json.object();

@@ -32,9 +32,9 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 
-/** {@code POST /skep/v1/rebalance}; see {@link Rebalancing}. */
+/** {@code POST /skep/v1/rebalance}: moves tasks to spread them evenly over the nodes. */
 public final class RebalanceRoutes {
-  /** The field in which the access filter lists the ids of the only services to look at. */
+  /** The body field in which access control lists the services that may be rebalanced, by ID. */
   public static final String AMONG = "among";
 
   private final Gate gate;
@@ -117,7 +117,7 @@ public final class RebalanceRoutes {
         .values().stream().filter(id -> !among.isArray() || ids.contains(id.value())).toList();
   }
 
-  /** Returns why it was refused, so that the other services can go on. */
+  /** Runs the command. Returns the reason if rejected, so that other services can proceed. */
   private static Optional<String> update(
       ActiveSwarm swarm, ServiceId id, ServiceCommand command, Meta meta) {
     CommandResult result = ApiException.await(swarm.commands().service(id, command, meta));

@@ -39,7 +39,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ThreadLocalRandom;
 import org.jspecify.annotations.Nullable;
 
-/** Validates and carries out the creates, updates and rollbacks of services. */
+/** Validates and executes requests that create, update or roll back a service. */
 public final class ServiceChanges {
   private static final Set<String> AUTH_FROM = Set.of("", "spec", "previous-spec");
   private static final Set<String> PREDEFINED = Set.of("ingress", "host", "bridge", "none");
@@ -75,7 +75,7 @@ public final class ServiceChanges {
 
   CompletionStage<ApiResponse> update(ApiRequest request) {
     ServiceSpec sent = ServiceWrite.sentSpec(request);
-    Versions.parse(request, "service"); // A malformed one is the first error, as in Docker.
+    Versions.parse(request, "service"); // As in Docker, a malformed version is reported first.
     ActiveSwarm swarm = gate.manager();
     String asked = request.variable("id");
     return Mutations.run(
@@ -90,7 +90,7 @@ public final class ServiceChanges {
         });
   }
 
-  /** Returns the service of an update; throws {@link ApiException} if the request is invalid. */
+  /** Returns the service to update; throws {@link ApiException} if the request is invalid. */
   public static Found<ServiceId, Service> checkUpdate(
       ApiRequest request, SwarmView view, String asked, ServiceSpec sent) {
     requireUnmoved(sent);
@@ -102,7 +102,7 @@ public final class ServiceChanges {
     return found;
   }
 
-  /** Returns a service to any of its revisions; the response is the same as for an update. */
+  /** Rolls a service back to the given revision; the response is the same as for an update. */
   public static CompletionStage<ApiResponse> rollBack(
       ActiveSwarm swarm, ApiRequest request, String asked, Revision revision) {
     SwarmView view = swarm.view().current();
@@ -115,7 +115,7 @@ public final class ServiceChanges {
 
   private static CompletionStage<ApiResponse> send(
       ActiveSwarm swarm, ApiRequest request, ServiceWrite write) {
-    // Only a client that has sent a login needs to hear that it was not taken.
+    // Warn that other registry credentials were used only if the client sent its own.
     boolean warns = ServiceWrite.sentAuth(request).isPresent();
     return new WorkingLogin(swarm)
         .of(write.asked().image(), write.login(), write.otherLogins())
@@ -159,12 +159,7 @@ public final class ServiceChanges {
     return updated();
   }
 
-  /**
-   * Returns the spec that an update of a service would store; throws {@link ApiException} if the
-   * update would be refused.
-   *
-   * @param view has the networks that the spec names
-   */
+  /** Returns the spec that an update would store; throws if the update would be rejected. */
   public static ServiceSpec updated(
       SwarmView view, Found<ServiceId, Service> before, ServiceSpec sent) {
     requireUnmoved(sent);
@@ -179,7 +174,6 @@ public final class ServiceChanges {
     return AutomatedSpecs.updated(service, update);
   }
 
-  /** The response to a successful update. */
   public static ApiResponse updated() {
     return ApiResponse.json(200, new Updated(null));
   }

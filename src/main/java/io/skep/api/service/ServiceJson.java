@@ -91,7 +91,7 @@ public final class ServiceJson {
     json.writeEndObject();
   }
 
-  /** Adds the status to the JSON of a service. */
+  /** Appends the {@code ServiceStatus} field to a service's encoded JSON. */
   static byte[] plus(byte[] object, ServiceStatus status) {
     byte[] field = DockerMapper.bytes(new WithStatus(status));
     byte[] both = new byte[object.length + field.length - 1];

@@ -22,7 +22,6 @@ import org.jspecify.annotations.Nullable;
 @DockerJson
 public record ServiceStatus(long runningTasks, long desiredTasks, long completedTasks) {
 
-  /** Counts the tasks. */
   public static ServiceStatus of(SwarmView view, ServiceId id, Service service) {
     long running = 0;
     long wanted = 0;
@@ -51,7 +50,7 @@ public record ServiceStatus(long runningTasks, long desiredTasks, long completed
         service.spec().runsToCompletion() ? completed : 0);
   }
 
-  /** Unlike a wanted task, not one that waits for its turn, or has ended in a job. */
+  /** Whether the task should run now: not if it awaits its turn, or is an ended job task. */
   private static boolean isToldToRun(Task task) {
     return task.desired() == TaskState.RUNNING
         || (task.desired() == TaskState.COMPLETE && !task.state().isTerminal());
@@ -62,10 +61,7 @@ public record ServiceStatus(long runningTasks, long desiredTasks, long completed
     return node != null && view.node(node).filter(entry -> !entry.value().isDown()).isPresent();
   }
 
-  /**
-   * For jobs, the number of tasks that may run at the same time, even after all have completed, as
-   * in Swarm.
-   */
+  /** As in Swarm, a replicated job desires its concurrency limit, even after it has completed. */
   private static long desired(@Nullable ServiceMode mode, long wanted) {
     if (mode == null) {
       return wanted;

@@ -7,13 +7,13 @@ import io.skep.entity.service.Automatic;
 import io.skep.entity.service.Service;
 import io.skep.state.Versioned;
 
-/** Translates the version that a client has read into a revision of the service. */
+/** Maps the object version that a client sends with an update to a revision of the service. */
 final class ServiceVersions {
   private ServiceVersions() {}
 
   /**
-   * Returns the revision that the client has seen: the one before the last if only automation has
-   * changed the service since, and else the present one.
+   * Returns the revision that the client's update is based on: the previous one if only a scheduled
+   * run or an autoscaling has changed the service since the client read it, else the current one.
    */
   static long seenRevision(ApiRequest request, Versioned<Service> entry) {
     String text = request.query().text("version");

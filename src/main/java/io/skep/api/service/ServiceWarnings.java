@@ -34,7 +34,7 @@ import org.jspecify.annotations.Nullable;
 public final class ServiceWarnings {
   private ServiceWarnings() {}
 
-  /** Returns them, followed by the notices; null if there are none, as Swarm does. */
+  /** Returns the warnings followed by the notices; null if there are none, as in Swarm. */
   static @Nullable List<String> of(ActiveSwarm swarm, ServiceSpec spec, List<String> notices) {
     SwarmView view = swarm.view().current();
     List<String> warnings = new ArrayList<>(in(view, swarm, spec));
@@ -51,7 +51,7 @@ public final class ServiceWarnings {
     return warnings.isEmpty() ? null : warnings;
   }
 
-  /** Returns those for a spec whose secrets and configs are in this view. */
+  /** Returns the warnings for a spec, looking up its secrets and configs in {@code view}. */
   public static List<String> in(SwarmView view, ActiveSwarm swarm, ServiceSpec spec) {
     List<String> warnings = new ArrayList<>(Unsupported.warnings(spec));
     warnings.addAll(SocketLabels.warnings(spec));
@@ -81,7 +81,7 @@ public final class ServiceWarnings {
     }
     for (SecretReference each : container.map(ContainerSpec::secrets).orElse(List.of())) {
       String id = String.valueOf(each.secretId());
-      // Without the reason, which quotes the secret.
+      // Omit the reason, because it quotes the secret.
       templateFault(
               swarm,
               EntityKind.SECRET.persistenceId(id),

@@ -44,15 +44,16 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a create, an update or a rollback asks of a service. Access control and the handler both get
- * it from here, so the command that runs is the one that was allowed and approved. Validation is
- * left to {@link ServiceChanges}, because its errors are only for clients that have the rights.
+ * The command that a create, update or rollback request translates to. Access control and the
+ * handler both derive it here, so the command that runs is the one that was authorized and
+ * approved. Validation is left to {@link ServiceChanges}, because only authorized clients may see
+ * its errors. A <em>login</em> is a set of registry credentials.
  *
- * @param old null for a new service
- * @param asked the spec that rights and approvals are about. It has no replicas if it leaves them
- *     to the autoscaler, so that a scaling does not end an approval.
- * @param credentialOwners the specs whose stored registry credentials may go with the new one
- * @param otherLogins take the place of the command's login if the registry refuses that
+ * @param old the service before the request; null for a new service
+ * @param asked the spec that permissions and approvals apply to. It has no replica count if the
+ *     autoscaler sets that, so that a scaling does not invalidate an approval.
+ * @param credentialOwners the specs whose stored logins may be reused for the new spec
+ * @param otherLogins fallbacks in case the registry refuses the command's login
  */
 public record ServiceWrite(
     ServiceId id,
@@ -61,12 +62,12 @@ public record ServiceWrite(
     ServiceSpec asked,
     List<ServiceSpec> credentialOwners,
     List<Sealed> otherLogins) {
-  /** Parses the body; throws {@link ApiException} 400 if it is no spec. */
+  /** Parses the body; throws {@link ApiException} 400 if it is not a service spec. */
   public static ServiceSpec sentSpec(ApiRequest request) {
     return DockerMapper.serviceSpec(request.json(), request.version());
   }
 
-  /** Reads a create. The name is for a spec that has none. */
+  /** Translates a create request; {@code name} is used if the spec has no name. */
   public static ServiceWrite ofCreate(
       ApiRequest request, ActiveSwarm swarm, SwarmView view, ServiceSpec sent, String name) {
     ServiceSpec stored = stored(view, sent, name);
@@ -76,7 +77,7 @@ public record ServiceWrite(
         new ServiceId(swarm.ids().next()), null, create, stored, List.of(), List.of());
   }
 
-  /** Reads an update. With {@code rollback=previous}, the spec that was sent does not count. */
+  /** Translates an update request. With {@code rollback=previous}, the sent spec is ignored. */
   public static ServiceWrite ofUpdate(
       ApiRequest request,
       ActiveSwarm swarm,
@@ -108,7 +109,7 @@ public record ServiceWrite(
     return new ServiceWrite(found.id(), old, update, asked, credentialOwners(request, old), others);
   }
 
-  /** Reads a rollback to any revision. */
+  /** Translates a request to roll back to the given revision. */
   public static ServiceWrite ofRollback(
       ApiRequest request, SwarmView view, Found<ServiceId, Service> found, Revision revision) {
     boolean keepsLogin = RollbackLogin.stays(view, found.id(), revision.spec());
@@ -134,7 +135,7 @@ public record ServiceWrite(
     return command instanceof UpdateService update ? update.registryAuth() : null;
   }
 
-  /** Returns the write with one of its {@link #otherLogins}. */
+  /** Returns a copy whose command uses the given login, one of {@link #otherLogins}. */
   ServiceWrite withLogin(@Nullable Sealed login) {
     ServiceCommand changed = command;
     if (command instanceof RollBackService it && old != null) {
@@ -149,12 +150,12 @@ public record ServiceWrite(
     return new ServiceWrite(id, old, changed, asked, credentialOwners, List.of());
   }
 
-  /** Returns the spec that takes effect, with what automation makes of its replicas and image. */
+  /** Returns the spec that takes effect, with the replicas and image that automation sets. */
   public ServiceSpec result(SwarmView view) {
     return Objects.requireNonNullElse(ServiceRules.specAfter(view, id, command), asked);
   }
 
-  /** Returns the rights that it needs besides {@code create} or {@code update}. */
+  /** Returns the permissions required in addition to {@code create} or {@code update}. */
   public List<Action> needs(References references) {
     return Stream.concat(
             Needs.toKeepCredentials(credentialOwners, asked).stream(),
@@ -162,10 +163,7 @@ public record ServiceWrite(
         .toList();
   }
 
-  /**
-   * Whether the service would run and be stored as it is. The same spec still runs a job again, and
-   * resumes an update that was paused.
-   */
+  /** Whether the command has no effect. Even an equal spec reruns a job or resumes an update. */
   public boolean changesNothing() {
     if (old == null
         || !(command instanceof UpdateService update)
@@ -184,24 +182,24 @@ public record ServiceWrite(
                         && updated.spec().equals(old.spec()));
   }
 
-  /** Whether an update asks for the previous spec. */
   public static boolean isRollback(ApiRequest request) {
     return request.query().text("rollback").equals("previous");
   }
 
-  /** Returns where the client has a spec from. */
+  /** Returns whether the client edited a spec that it had read, or declared one from scratch. */
   static Source source(ServiceSpec sent) {
     return ServiceSpecs.wasRead(sent) ? Source.EDITED : Source.DECLARED;
   }
 
-  /** Returns the stored form; throws {@link ApiException} if the spec has none. */
+  /** Returns the spec in its stored form; throws {@link ApiException} if that is impossible. */
   static ServiceSpec stored(SwarmView view, ServiceSpec sent, String name) {
     ErrorResponses.require(ServiceSpecs.unreadable(sent));
     return ServiceSpecs.stored(ServiceNetworks.resolved(view, sent), name);
   }
 
   /**
-   * The same for an update. A file that is silent on anonymous volumes gives up none with files.
+   * Returns the stored form for an update. A declared spec that does not mention anonymous volumes
+   * inherits the old spec's setting to keep them, if they contain files.
    */
   static ServiceSpec stored(SwarmView view, ServiceSpec sent, Service old) {
     ServiceSpec spec = StrictFields.restored(stored(view, sent, ""), old.spec());
@@ -237,7 +235,6 @@ public record ServiceWrite(
         UpdateState.ROLLBACK_STARTED, request.receivedAt(), null, "manually requested rollback");
   }
 
-  /** Returns the registry credentials in the request. */
   static Optional<String> sentAuth(ApiRequest request) {
     return request.headers().value("X-Registry-Auth").filter(text -> !text.isEmpty());
   }
@@ -253,14 +250,15 @@ public record ServiceWrite(
     if (sent == null) {
       return takesPreviousAuth(request) ? old.previousRegistryAuth() : kept;
     }
-    // Each encryption has another result, which would pass for new credentials.
+    // Reuse the old ciphertext: encrypting again gives other bytes, which look like a change.
     return kept != null && swarm.secrets().open(kept).equals(sent)
         ? kept
         : swarm.secrets().seal(sent);
   }
 
   /**
-   * The present credentials count in any case, as {@link ImagePins} looks the image up with them.
+   * Includes the current spec even if the previous login is requested, because {@link ImagePins}
+   * looks up the image with the current login.
    */
   private static List<ServiceSpec> credentialOwners(ApiRequest request, Service old) {
     if (sentAuth(request).isPresent()) {

@@ -14,30 +14,24 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
-/** Has the registry choose among the logins that a service could get, for one request. */
+/**
+ * Chooses registry credentials (a "login") that work for a service's image, by trying the
+ * candidates against the registry. Caches the results, so use one instance per API request.
+ */
 public final class WorkingLogin {
   private final SecretBox secrets;
   private final LoginCheck registries;
   private final Map<List<String>, CompletableFuture<Verdict>> verdicts = new ConcurrentHashMap<>();
 
-  /** Creates one that has asked nothing yet. */
   public WorkingLogin(ActiveSwarm swarm) {
     this.secrets = swarm.secrets();
     this.registries = swarm.logins();
   }
 
-  /**
-   * The login that a service gets.
-   *
-   * @param warnings say why it is not the one that was wanted
-   */
+  /** The chosen login; {@code warnings} explain why it is not the requested one. */
   public record Choice(@Nullable Sealed login, List<String> warnings) {}
 
-  /**
-   * Chooses by the rule of {@link LoginChoice}. No registry is asked unless there is a choice.
-   *
-   * @param others the service's other logins for this registry, the most promising first
-   */
+  /** Applies {@link LoginChoice}; {@code others} are the fallbacks, in order of preference. */
   public CompletionStage<Choice> of(String image, @Nullable Sealed wanted, List<Sealed> others) {
     List<Sealed> rivals = others.stream().filter(each -> !each.equals(wanted)).distinct().toList();
     return rivals.isEmpty()

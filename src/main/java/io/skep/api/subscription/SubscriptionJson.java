@@ -10,15 +10,11 @@ import io.skep.entity.subscription.SubscriptionSpec.Webhook;
 import io.skep.entity.subscription.Undelivered;
 import io.skep.model.SubscriptionId;
 
-/** Subscriptions as JSON, without the secrets of webhooks. */
+/** Encodes event subscriptions as JSON, without the secrets of their webhooks. */
 final class SubscriptionJson {
   private SubscriptionJson() {}
 
-  /**
-   * Returns the subscription as JSON.
-   *
-   * @param cursor the index up to which the subscriber has all events
-   */
+  /** {@code cursor} is the index up to which the subscriber has received all events. */
   static ObjectNode of(SubscriptionId id, Subscription subscription, long cursor) {
     ObjectNode json = JsonNodeFactory.instance.objectNode();
     json.put("id", id.value())

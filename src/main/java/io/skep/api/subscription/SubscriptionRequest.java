@@ -22,10 +22,10 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A request for a new subscription.
+ * A request to create a subscription to events.
  *
- * @param after the moment after which it begins; empty for new events only
- * @param key signs what is sent to the webhook; empty without one
+ * @param after the event or time after which delivery starts; empty for new events only
+ * @param key signs the requests to the webhook; empty if there is no webhook
  */
 record SubscriptionRequest(SubscriptionSpec spec, Optional<When> after, Optional<SigningKey> key) {
   private static final Pattern NAME = Pattern.compile("[a-zA-Z0-9][a-zA-Z0-9_.-]{0,63}");

@@ -165,8 +165,8 @@ public final class SubscriptionRoutes {
   }
 
   /**
-   * Acknowledges all events up to {@code ?index=}. Refusals are not recorded, as a client in a loop
-   * would fill the log with them.
+   * Acknowledges all events up to {@code ?index=}. Rejections are not audited, because a client in
+   * a loop would fill the log with them.
    */
   private CompletionStage<ApiResponse> acknowledge(ApiRequest request) {
     ActiveSwarm swarm = gate.manager();
@@ -200,8 +200,8 @@ public final class SubscriptionRoutes {
   }
 
   /**
-   * Asks the leader up to which index the subscriber of this request has all events. Fails with
-   * {@link ApiException} if there is no such subscription.
+   * Fetches from the leader the index up to which the request's subscriber has received all events.
+   * Fails with {@link ApiException} if there is no such subscription.
    */
   public static CompletionStage<Long> cursor(Gate gate, ApiRequest events) {
     ApiRequest inspect =

@@ -9,17 +9,13 @@ import org.jspecify.annotations.Nullable;
 /**
  * An address from {@code --listen-addr} or {@code --advertise-addr}.
  *
- * @param device the network interface whose address the host is; null if none was named
+ * @param device the network interface that the host was resolved from; null if an IP was given
  */
 record AddressOption(String host, int port, @Nullable String device) {
   static final int DEFAULT_PORT = 2377;
   private static final int LARGEST_PORT = 65_535;
 
-  /**
-   * Parses {@code host}, {@code host:port} or {@code [v6]:port}.
-   *
-   * @param refusal error message for an invalid address
-   */
+  /** Parses {@code host}, {@code host:port} or {@code [v6]:port}; throws 400 if it is invalid. */
   static AddressOption parse(String text, int defaultPort, String refusal) {
     String plain = text.startsWith("tcp://") ? text.substring("tcp://".length()) : text;
     int colon = plain.lastIndexOf(':');
@@ -52,7 +48,6 @@ record AddressOption(String host, int port, @Nullable String device) {
         .orElseThrow(() -> new ApiException(400, refusal));
   }
 
-  /** Whether this is the wildcard address. */
   boolean isAny() {
     return AddressText.parse(host).filter(InetAddress::isAnyLocalAddress).isPresent();
   }

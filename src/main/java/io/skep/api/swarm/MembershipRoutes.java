@@ -27,8 +27,8 @@ import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Routes with which this daemon creates, joins or leaves a swarm. They are never forwarded to
- * another manager.
+ * The routes with which this daemon creates, joins, leaves or unlocks a swarm. They are never
+ * forwarded to another manager.
  */
 public final class MembershipRoutes {
   private static final String LAST_MANAGER =
@@ -124,6 +124,7 @@ public final class MembershipRoutes {
         .isPresent();
   }
 
+  /** Returns the error message for a manager that tries to leave without {@code --force}. */
   private String whyStay(ActiveSwarm swarm) {
     if (isDemoted()) {
       return MANAGER + "Its demotion has not finished yet. Check `skep health`, and try again.";

@@ -61,11 +61,7 @@ public final class SwarmInfoSection implements SwarmInfo {
   private final SwarmLifecycle lifecycle;
   private final Supplier<List<String>> troubles;
 
-  /**
-   * Reads the daemon's state at the time of each request.
-   *
-   * @param troubles problems of this node to add as warnings; must not block
-   */
+  /** The supplier returns this node's problems, which are shown as warnings; it must not block. */
   public SwarmInfoSection(SwarmLifecycle lifecycle, Supplier<List<String>> troubles) {
     this.lifecycle = lifecycle;
     this.troubles = troubles;
@@ -121,7 +117,7 @@ public final class SwarmInfoSection implements SwarmInfo {
     return block;
   }
 
-  /** If the swarm's current state is not available, shows the reason as the error. */
+  /** A manager's section. If the swarm's current state is unavailable, its error says why. */
   private CompletionStage<JsonNode> managed(ActiveSwarm swarm, ApiVersion version) {
     return swarm
         .leader()

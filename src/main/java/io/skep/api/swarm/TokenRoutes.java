@@ -32,8 +32,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /**
- * {@code /skep/v1/tokens}: join tokens that expire and are valid for a limited number of nodes. A
- * token is returned only once, when it is created, and not stored.
+ * {@code /skep/v1/tokens}: limited join tokens, which expire and admit only a given number of
+ * nodes. A token is returned once, when it is created; only its fingerprint is stored.
  */
 public final class TokenRoutes {
   private static final String PATH = "/skep/v1/tokens";
@@ -43,12 +43,10 @@ public final class TokenRoutes {
   private final Gate gate;
   private final SecureRandom random = new SecureRandom();
 
-  /** Creates the routes. */
   public TokenRoutes(Gate gate) {
     this.gate = gate;
   }
 
-  /** Adds the routes to the table. */
   public Router.Builder addTo(Router.Builder routes) {
     return routes
         .get(PATH, gate.reading(this::list))

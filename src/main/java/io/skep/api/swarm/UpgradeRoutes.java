@@ -26,24 +26,25 @@ import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
 /**
- * {@code /skep/v1/upgrade}: the versions of all nodes, and the step after which none can go back.
+ * {@code /skep/v1/upgrade}: shows the versions of all nodes, finishes an upgrade (after which no
+ * node can be downgraded), and switches the swarm to the default settings of a release.
  */
 public final class UpgradeRoutes {
   private final Gate gate;
 
-  /** What the log of the swarm with this history has shown so far, so that it is read once. */
+  /** The progress of the log scan for events that prevent a downgrade, so each is read once. */
   private record Searched(SwarmHistory history, WayBack found) {}
 
   private volatile @Nullable Searched searched;
 
   /**
-   * The response.
+   * The upgrade status response.
    *
    * @param oldestVersion the oldest release that can read the swarm's events
-   * @param closedBy the event that the release of the swarm's format cannot read, if there is one
-   * @param suspended what does not happen until the upgrade is finished
-   * @param defaults the release whose defaults the swarm has
-   * @param newerDefaults what would differ with those of this release
+   * @param closedBy the first event that prevents a downgrade to the release of the log's format
+   * @param suspended the features that are paused until the upgrade is finished
+   * @param defaults the release whose defaults the swarm uses
+   * @param newerDefaults what would change with the defaults of this release
    */
   private record Status(
       @JsonUnwrapped UpgradeStatus upgrade,
@@ -53,7 +54,7 @@ public final class UpgradeRoutes {
       String defaults,
       List<Change> newerDefaults) {}
 
-  /** How a default changes. */
+  /** A default that changes: its behaviour {@code now}, and {@code then} after the switch. */
   private record Change(String subject, String now, String then) {
     static List<Change> between(int now, int then) {
       return Default.between(now, then).stream()
@@ -62,6 +63,7 @@ public final class UpgradeRoutes {
     }
   }
 
+  /** The response to a switch of defaults from one release to another. */
   private record Adoption(String from, String to, List<Change> changes) {}
 
   public UpgradeRoutes(Gate gate) {
@@ -150,7 +152,7 @@ public final class UpgradeRoutes {
     return way;
   }
 
-  /** Checks before the leader is asked, which may be of a release without this route. */
+  /** Checks locally before forwarding, because the leader's release may lack this route. */
   private CompletionStage<ApiResponse> finish(ApiRequest request) {
     List<String> behind = UpgradeStatus.of(gate.manager().view().current()).behind();
     if (!behind.isEmpty()) {

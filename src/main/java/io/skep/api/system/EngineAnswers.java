@@ -9,7 +9,7 @@ import java.io.IOException;
 import java.util.List;
 import java.util.function.UnaryOperator;
 
-/** Modifies the engine's responses for clients. */
+/** Rewrites Docker Engine's JSON responses before they are passed to clients. */
 final class EngineAnswers {
 
   private EngineAnswers() {}

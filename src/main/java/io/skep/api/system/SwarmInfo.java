@@ -12,16 +12,15 @@ import java.util.concurrent.CompletionStage;
 /** The swarm's state for the system endpoints; no method blocks. */
 public interface SwarmInfo {
 
-  /** Completes once the daemon has found out after its start whether it is in a swarm. */
+  /** Completes when the daemon, after starting, has determined whether it is in a swarm. */
   CompletionStage<?> settled();
 
-  /** The current state of this node. */
   LocalNodeState state();
 
   /** Whether this node is a manager that serves the swarm's API. */
   boolean controlAvailable();
 
-  /** The format of the release whose defaults this node's swarm has. */
+  /** The log format number of the release whose default settings this node's swarm uses. */
   default int defaults() {
     return Default.NEWEST;
   }

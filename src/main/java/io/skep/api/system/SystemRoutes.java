@@ -11,7 +11,6 @@ public final class SystemRoutes {
 
   private SystemRoutes() {}
 
-  /** Adds the routes. */
   public static void add(
       Router.Builder routes,
       EngineProxy engineProxy,

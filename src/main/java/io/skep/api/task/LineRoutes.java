@@ -32,13 +32,12 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 
 /**
- * {@code GET /skep/v1/services/{id}/lines}: a service's log in pages from its end, or as a file.
- * The leader answers, as only it has sessions with the agents.
+ * {@code GET /skep/v1/services/{id}/lines}: a service's log in pages from its end, or as a
+ * download. Runs on the leader, because only the leader has sessions with the agents.
  *
- * @param threads may block
+ * @param threads runs the work that blocks
  */
 public record LineRoutes(Gate gate, Executor threads) {
-  /** Adds the route to the table. */
   public void addTo(Router.Builder routes) {
     routes.get("/skep/v1/services/{id}/lines", gate.leading(this::answer));
   }
@@ -72,7 +71,7 @@ public record LineRoutes(Gate gate, Executor threads) {
         threads);
   }
 
-  /** Returns the names of the tasks that have a container, the oldest task first. */
+  /** Returns the display names of the tasks that have a container, oldest task first. */
   private static Map<TaskId, String> tasks(SwarmView view, ServiceId service, String only) {
     List<TaskId> ids =
         view.tasksOf(service).stream()
@@ -124,7 +123,7 @@ public record LineRoutes(Gate gate, Executor threads) {
     return json;
   }
 
-  /** Takes what Docker's clients expect out of an error, and names the task's node. */
+  /** Strips Docker's gRPC prefix from an error, and replaces the node's ID with its name. */
   private static String plain(String error, TaskId task, SwarmView view) {
     String reason = error.replaceFirst("^rpc error: .*? for the following reasons: ", "");
     return view.task(task)

@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The whole logs of some tasks as text, one task after the other, as fast as the client reads. */
+/** Streams the complete logs of tasks as text, one task after another, with backpressure. */
 final class LogDownload {
   private static final Logger LOG = LoggerFactory.getLogger(LogDownload.class);
   private static final LogOptions ALL = new LogOptions(true, true, false, null, null, -1);
@@ -26,7 +26,7 @@ final class LogDownload {
 
   private LogDownload() {}
 
-  /** Creates the stream for the tasks with these names. */
+  /** {@code tasks} maps each task to the name that prefixes its lines. */
   static Source<ByteString, ?> of(TaskLogs logs, Map<TaskId, String> tasks, Executor threads) {
     return Source.from(List.copyOf(tasks.entrySet()))
         .flatMapConcat(
@@ -69,7 +69,7 @@ final class LogDownload {
     out.watchCompletion().whenComplete((done, failure) -> close(reader));
   }
 
-  /** Returns a line without its end. */
+  /** Returns the line's text without its line terminator. */
   static String text(LogLine line) {
     String text = new String(line.data(), StandardCharsets.UTF_8);
     int end = text.endsWith("\r\n") ? 2 : text.endsWith("\n") ? 1 : 0;

@@ -22,8 +22,8 @@ record LogFrames(boolean framed, boolean timestamps, boolean details) {
   private static final int SYSTEM_ERROR = 3;
 
   /**
-   * Encodes a line of a task. With {@code details=1}, the line starts with its origin, merged with
-   * the attributes that the log driver has stored.
+   * Encodes a task's log line. With {@code details}, the line starts with its origin (node, service
+   * and task IDs), merged with the attributes that the log driver stored.
    */
   ByteString line(LogLine line, String origin) {
     byte[] data = line.data();
@@ -45,7 +45,7 @@ record LogFrames(boolean framed, boolean timestamps, boolean details) {
     return at < data.length ? at : -1;
   }
 
-  /** Merges both lists, sorted by key. */
+  /** Merges two comma-separated lists of {@code key=value} pairs, sorted by key. */
   private static String details(String kept, String origin) {
     return kept.isEmpty()
         ? origin

@@ -29,10 +29,10 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads the newest lines of some tasks before a cursor.
+ * Reads one page of the merged logs of several tasks: the newest lines before a cursor.
  *
- * <p>An engine takes the tail of a log before it filters by time. So each task is asked for ever
- * longer tails, until one has enough lines or is the whole log.
+ * <p>Docker Engine applies {@code tail} before it filters by time. So ever longer tails are
+ * requested from each task, until one has enough matching lines or covers the whole log.
  */
 final class LogPage {
   private static final int GROWTH = 8;
@@ -40,9 +40,9 @@ final class LogPage {
   private static final Duration PATIENCE = Duration.ofSeconds(20);
 
   /**
-   * A place in the merged log.
+   * A position in the merged log.
    *
-   * @param seen how many of the lines with exactly this time the client has; 0 for all
+   * @param seen how many lines with exactly this time the client already has; 0 means all
    */
   record Cursor(Instant time, int seen) {
     static final Cursor END = new Cursor(Instant.MAX, 0);
@@ -77,10 +77,10 @@ final class LogPage {
   }
 
   /**
-   * A page.
+   * The lines of a page.
    *
-   * @param older null if no lines are older
-   * @param missing why the logs of some tasks were not read to the end
+   * @param older the cursor for the next older page; null if there are no older lines
+   * @param missing the reason for each task whose log could not be read completely
    */
   record Lines(List<NewestLines.Line> lines, @Nullable Cursor older, Map<TaskId, String> missing) {}
 
@@ -100,7 +100,7 @@ final class LogPage {
     this.all = new NewestLines(wanted);
   }
 
-  /** Reads the page, once. Blocks. */
+  /** Reads the page, blocking; call once. {@code requireClient} throws if the client is gone. */
   Lines read(Collection<TaskId> tasks, Runnable requireClient) {
     try (ExecutorService readers =
         Executors.newFixedThreadPool(AT_ONCE, Thread.ofVirtual().factory())) {
@@ -148,7 +148,7 @@ final class LogPage {
     }
   }
 
-  /** One reading of the end of a task's log. */
+  /** One request for the tail of a task's log, which collects the matching lines. */
   private final class Tail implements TaskLogs.Sink {
     private final TaskId task;
     private final NewestLines kept = new NewestLines(wanted);

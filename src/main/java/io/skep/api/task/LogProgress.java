@@ -12,7 +12,7 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/** Which logs a {@link LogStream} has opened, and how they ended. Not thread-safe. */
+/** Tracks which task logs a {@link LogStream} has opened and how they ended. Not thread-safe. */
 final class LogProgress {
   private final Set<TaskId> opened = new HashSet<>();
   private final Map<TaskId, LogOptions> resumable = new HashMap<>();
@@ -25,7 +25,7 @@ final class LogProgress {
 
   private final Map<TaskId, Paused> paused = new HashMap<>();
 
-  /** Returns what to read of a task's log now; empty if it is being read, or has ended. */
+  /** Returns the options with which to open a task's log now; empty if it is open or done. */
   Optional<LogOptions> open(TaskId task, LogOptions atFirst) {
     return opened.add(task) ? Optional.of(atFirst) : Optional.ofNullable(resumable.remove(task));
   }
@@ -48,12 +48,12 @@ final class LogProgress {
     resumable.put(task, rest);
   }
 
-  /** Lets a log be opened again when its container has another process, as after docker restart. */
+  /** Lets a log be reopened once the container's PID changes, as after docker restart. */
   void resumeAfter(TaskId task, long pid, LogOptions rest) {
     paused.put(task, new Paused(pid, rest));
   }
 
-  /** Takes note of the first process that the task's container has now; 0 for none. */
+  /** Records the container's current PID (0 for none); a change makes a paused log resumable. */
   void noteProcess(TaskId task, long pid) {
     Paused log = paused.get(task);
     if (log != null && log.pid() != pid) {
@@ -63,14 +63,14 @@ final class LogProgress {
   }
 
   /**
-   * Whether every log was refused, even that of a running task. A follower would then wait without
-   * seeing either lines or the reason.
+   * Whether all opened logs failed, including that of a running task. A client that follows the
+   * logs would then wait forever, seeing neither lines nor the error.
    */
   boolean isUnreadable(Predicate<TaskId> runs) {
     return refused.size() == opened.size() && refused.stream().anyMatch(runs);
   }
 
-  /** Each error once, a line each; empty if there is none. */
+  /** Returns the distinct errors, one per line; empty if there are none. */
   String errors() {
     return errors.values().stream().distinct().collect(Collectors.joining("\n"));
   }

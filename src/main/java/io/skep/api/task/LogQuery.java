@@ -19,10 +19,7 @@ record LogQuery(
   private static final long ALL = -1;
   private static final int NANO_DIGITS = 9;
 
-  /**
-   * Throws {@link ApiException} 500 if neither stdout nor stderr is selected. Docker checks this
-   * first.
-   */
+  /** Throws 500 if neither stdout nor stderr is selected, which Docker checks first. */
   static void requireStream(ApiRequest request) {
     if (!request.query().flag("stdout") && !request.query().flag("stderr")) {
       throw new ApiException(500, "Bad parameters: you must choose at least one stream");
@@ -81,10 +78,7 @@ record LogQuery(
     return new LogOptions(stdout, stderr, follow, since, null, tail, details);
   }
 
-  /**
-   * Options for a task that has started since the request; its whole log is read, regardless of
-   * {@code tail}.
-   */
+  /** Options for a task that started after the request: its whole log, ignoring the tail. */
   LogOptions fromItsStart() {
     return new LogOptions(stdout, stderr, follow, since, null, ALL, details);
   }

@@ -39,8 +39,8 @@ import org.slf4j.LoggerFactory;
  * Merges the logs of several tasks into one stream. When following, tasks that start later are
  * added, and the stream ends when no more can come. Reading stops when the client disconnects.
  *
- * <p>Errors come last, because the {@code docker} command stops reading at the first one. When
- * following, the log of a task whose node is away goes on when the node is back.
+ * <p>Errors are sent last, because the Docker CLI stops reading at the first one. When following,
+ * the log of a task whose node is unreachable resumes when the node is back.
  */
 final class LogStream implements ViewListener {
   private static final Logger LOG = LoggerFactory.getLogger(LogStream.class);
@@ -49,11 +49,9 @@ final class LogStream implements ViewListener {
 
   private record Next(TaskId id, Task task, LogOptions options) {}
 
-  /** Selects the tasks, and tells whether more can be added later. */
+  /** Selects the tasks to read; {@code more} returns whether further tasks may appear later. */
   record Wanted(Function<SwarmView, Iterable<TaskId>> tasks, Function<SwarmView, Boolean> more) {
-    /**
-     * Leaves out removed nodes: a global service keeps their tasks, so its log would fail for good.
-     */
+    /** Skips tasks of removed nodes, which a global service keeps but whose logs always fail. */
     static Wanted ofService(ServiceId id) {
       return new Wanted(
           view -> view.tasksOf(id).stream().filter(task -> hasNode(view, task)).toList(),
@@ -93,11 +91,7 @@ final class LogStream implements ViewListener {
     this.openers = openers;
   }
 
-  /**
-   * Creates the stream; reading starts when it is run.
-   *
-   * @param openers runs tasks that open readers, on threads that may block
-   */
+  /** Creates the stream; reading starts when the source is run. */
   static Source<ByteString, NotUsed> of(
       ActiveSwarm swarm, Wanted wanted, LogQuery request, LogFrames frames, Executor openers) {
     return ByteBatches.source()
@@ -135,8 +129,8 @@ final class LogStream implements ViewListener {
   }
 
   /**
-   * Returns the tasks whose logs are to be opened now. They count as running already, plus one for
-   * the opening itself, so that the stream does not end before that is done.
+   * Returns the tasks whose logs should be opened now. Counts them as active readers, plus one for
+   * the scan itself, so that the stream does not end before they are open.
    */
   private synchronized List<Next> begin(SwarmView view) {
     List<Next> next = new ArrayList<>();
@@ -154,7 +148,7 @@ final class LogStream implements ViewListener {
     return next;
   }
 
-  /** An engine ends the log of a container that has not started at once, even for a follower. */
+  /** The engine immediately ends the log of an unstarted container, even when following. */
   private static boolean hasStarted(Task task) {
     return task.status().namesContainer()
         && (task.status().hasStartedContainer() || task.state().isAfter(TaskState.STARTING));
@@ -172,6 +166,7 @@ final class LogStream implements ViewListener {
     }
   }
 
+  /** Counts one reader as finished, and ends the stream if no other is active or can follow. */
   private void ended(Runnable note) {
     String reasons;
     synchronized (this) {
@@ -222,7 +217,6 @@ final class LogStream implements ViewListener {
     }
   }
 
-  /** Receives the log of one task. */
   private final class TaskSink implements TaskLogs.Sink {
     private final TaskId id;
     private final LogOptions options;
@@ -243,7 +237,7 @@ final class LogStream implements ViewListener {
               + next.task().serviceId()
               + ",com.docker.swarm.task.id="
               + id;
-      // A tail that is taken when the node is back would leave out what was written meanwhile.
+      // With a tail, resume from now: a second tail would miss lines written during an outage.
       this.last = options.tail() < 0 ? null : Instant.now();
     }
 

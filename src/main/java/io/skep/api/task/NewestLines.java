@@ -10,15 +10,14 @@ import java.util.Set;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
-/** The newest of some log lines, bounded in number and size, without holes. */
+/**
+ * Keeps the newest log lines, up to a maximum count and total size. The kept lines have no gaps:
+ * once a line is dropped, all older lines are rejected too.
+ */
 final class NewestLines {
   private static final long MOST_CHARACTERS = 4 << 20;
 
-  /**
-   * A line of a task.
-   *
-   * @param number orders the lines of a task that have the same time
-   */
+  /** A task's log line; {@code number} orders the task's lines that have the same time. */
   record Line(Instant time, TaskId task, long number, LogLine.Stream stream, String text) {}
 
   private static final Comparator<Line> ORDER =
@@ -45,7 +44,7 @@ final class NewestLines {
     }
   }
 
-  /** Adds the lines of another, which does not change any more. */
+  /** Adds the lines of another instance, which must not change any more. */
   synchronized void addAll(NewestLines other) {
     other.lastDropped().ifPresent(this::dropUpTo);
     other.lines().forEach(this::add);

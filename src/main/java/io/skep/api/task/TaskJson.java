@@ -25,14 +25,12 @@ import org.jspecify.annotations.Nullable;
 final class TaskJson {
   private TaskJson() {}
 
-  /**
-   * Encodes a task. Whether it belongs to a job is read from its service, whose mode never changes.
-   */
+  /** Encodes a task. Whether it is a job task comes from its service, whose mode never changes. */
   static byte[] render(SwarmView view, TaskId id, Versioned<Task> entry) {
     return render(view, id, entry, entry.value().status().err());
   }
 
-  /** The same with this in place of the task's error. */
+  /** Encodes a task, showing the given error in place of the task's own. */
   static byte[] render(SwarmView view, TaskId id, Versioned<Task> entry, @Nullable String error) {
     boolean job =
         entry.value().desired() == TaskState.COMPLETE
@@ -110,9 +108,7 @@ final class TaskJson {
     json.writeEndObject();
   }
 
-  /**
-   * Whether the task has not reached STARTING yet. Swarm does not show its container before that.
-   */
+  /** Swarm does not show a task's container before the task has reached STARTING. */
   private static boolean isBeforeStart(@Nullable TaskState state) {
     return state != null && TaskState.STARTING.isAfter(state);
   }

@@ -94,7 +94,10 @@ public final class TaskRoutes {
                     request.version())));
   }
 
-  /** What a task waits for changes without an event, so it is not cached. */
+  /**
+   * Encodes a task. If the task has waited too long, shows the reason as its error, bypassing the
+   * cache, because that reason changes with time and not only with events.
+   */
   private static byte[] render(
       RenderCache.Renderer<TaskId, Task> usual,
       SwarmView view,
@@ -108,12 +111,12 @@ public final class TaskRoutes {
         .orElseGet(() -> usual.render(view, id, entry));
   }
 
-  /** Null for a moment of the past, which shows only what was recorded. */
+  /** The time for finding overdue tasks; null for a query of the past, which shows none. */
   private static @Nullable Instant timeOfWaits(ApiRequest request) {
     return AsOf.of(request.query(), request.headers()).isPresent() ? null : request.receivedAt();
   }
 
-  /** The tasks on these nodes; without nodes those of the services; without both all. By id. */
+  /** Returns the tasks of the nodes, else of the services, else all tasks, sorted by ID. */
   private List<Map.Entry<TaskId, Versioned<Task>>> candidates(
       SwarmView view, Set<ServiceId> services, Set<NodeId> nodes) {
     if (services.isEmpty() && nodes.isEmpty()) {
@@ -128,7 +131,8 @@ public final class TaskRoutes {
   }
 
   /**
-   * Proxies and monitors take each listed task for a replica, so one-off tasks must be asked for.
+   * Whether the task matches the filters. One-off tasks are listed only if requested by ID or by
+   * their label, because proxies and monitors treat every listed task as a replica.
    */
   private static boolean passes(FilterSet filters, TaskId id, Task task) {
     return (!OneOff.is(task.serviceId())
@@ -140,10 +144,7 @@ public final class TaskRoutes {
         && filters.exact("runtime", () -> "container");
   }
 
-  /**
-   * Whether the task matches the current spec of its service. Clients use this to wait for an
-   * update.
-   */
+  /** Whether the task matches its service's current spec; clients use this to await an update. */
   private static boolean isUpToDate(SwarmView view, Task task) {
     return view.service(task.serviceId())
         .map(Versioned::value)

@@ -31,9 +31,11 @@ import java.util.Optional;
 import java.util.function.BiFunction;
 import java.util.function.Function;
 
-/** {@code GET /skep/v1/services/{id}/health} and {@code GET /skep/v1/resources}. */
+/**
+ * The data for the dashboard's detail pages: a service's health, and the networks, secrets, configs
+ * and volumes with the services that use them.
+ */
 public record DetailRoutes(Gate gate, Function<Principal, Rights> rights) {
-  /** Adds the routes to the table. */
   public void addTo(Router.Builder routes) {
     routes
         .get("/skep/v1/services/{id}/health", computing(this::service))
@@ -89,7 +91,7 @@ public record DetailRoutes(Gate gate, Function<Principal, Rights> rights) {
     return json;
   }
 
-  /** Adds the variables and the command, with credentials masked. */
+  /** Adds the environment variables and the command, with credentials masked. */
   private static void addProcess(ObjectNode json, Optional<ContainerSpec> container) {
     ArrayNode env = json.putArray("env");
     for (String variable : container.map(ContainerSpec::env).orElse(List.of())) {

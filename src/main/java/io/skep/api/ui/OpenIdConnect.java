@@ -54,8 +54,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Signs a browser in by the authorization code flow with PKCE. The verifier is in a cookie, and its
- * digest is state and nonce, so the daemon remembers nothing of those who never return. Blocks.
+ * Signs a browser in with the OpenID Connect authorization code flow and PKCE. The code verifier is
+ * kept in a cookie, and its digest serves as both state and nonce, so the daemon stores nothing for
+ * sign-ins that are never completed. Its methods block.
  */
 final class OpenIdConnect {
   private static final Logger LOG = LoggerFactory.getLogger(OpenIdConnect.class);
@@ -110,7 +111,7 @@ final class OpenIdConnect {
     return UiRoutes.redirect(to.toString()).with("Set-Cookie", cookie(verifier.getValue(), 600));
   }
 
-  /** Entra sends its tenant and the user's principal name only for the scope {@code profile}. */
+  /** Adds {@code profile} for Microsoft Entra, which otherwise omits the tenant and the UPN. */
   private Scope scopes() {
     Scope scopes = Scope.parse(settings.getString("scopes"));
     if (provider.getCustomParameter("cloud_instance_name") != null) {
@@ -200,7 +201,7 @@ final class OpenIdConnect {
         .validate(token, new Nonce(digest(verifier)));
   }
 
-  /** Providers may leave claims out of the ID token (OpenID Connect Core, section 5.4). */
+  /** Also queries UserInfo if the ID token lacks claims (OpenID Connect Core, section 5.4). */
   private ProviderUser describe(OIDCTokens tokens, IDTokenClaimsSet identity)
       throws IOException, GeneralException {
     ProviderUser user = new ProviderUser(settings, List.of(identity.toJSONObject()));

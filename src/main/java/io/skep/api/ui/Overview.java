@@ -39,12 +39,13 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Services, tasks and nodes as small rows, by their ids. Rows of objects that have not changed are
- * those of the overview before, so each is encoded once for all browsers.
+ * An immutable snapshot for the dashboard: one small JSON row per service, task and node, keyed by
+ * ID. Unchanged rows are reused from the previous overview, so each row is encoded once for all
+ * browsers.
  *
- * @param number one more than that of the overview before, which may be of the same view
- * @param changed the ids of the rows that differ from that one
- * @param judged the services, by their ids
+ * @param number one more than the previous overview's, even if the view is the same
+ * @param changed the IDs of the rows that differ from the previous overview
+ * @param judged the services with their health, by ID
  */
 record Overview(
     SwarmView view,
@@ -54,19 +55,15 @@ record Overview(
     Map<String, Judged> judged) {
   static final Overview EMPTY = new Overview(SwarmView.empty(), 0, Map.of(), List.of(), Map.of());
 
-  /**
-   * A row.
-   *
-   * @param read what a client needs to see it
-   */
+  /** One encoded row; {@code read} is the permission that a client needs to see it. */
   record Row(Basis basis, Action read, String json) {}
 
   /**
-   * Tells whether anything has changed that a row is made from.
+   * A fingerprint of the objects that a row is computed from; it changes if any of them does.
    *
-   * @param index that of the last event of any of these objects
-   * @param tasks how many there are, as a removed one leaves no index
-   * @param nodes the same
+   * @param index the index of the latest event of any of these objects
+   * @param tasks the number of tasks, because a removed task leaves no index behind
+   * @param nodes the number of nodes, for the same reason
    */
   record Basis(long index, int tasks, int nodes) {
     Basis with(SwarmView view, Set<TaskId> ids) {
@@ -79,9 +76,10 @@ record Overview(
   }
 
   /**
-   * A service with its verdict.
+   * A service with its health verdict.
    *
-   * @param faults those of its data, which come and go without an event of the service or its tasks
+   * @param faults problems with its data, which change without an event of the service or tasks
+   * @param failed the service's failed deployment, if any
    */
   record Judged(
       Basis basis,
@@ -95,7 +93,7 @@ record Overview(
     }
   }
 
-  /** Returns the overview of the same view or a later one. */
+  /** Computes the next overview, from the same view or a later one. */
   Overview next(SwarmView now, Instant time) {
     Map<String, Row> next = HashMap.newHashMap(rows.size());
     Map<String, Judged> services = HashMap.newHashMap(judged.size());
@@ -177,7 +175,7 @@ record Overview(
         new Row(basis, read(Kind.SERVICE, service.spec().labels()), json));
   }
 
-  /** When a verdict may change without an event; {@link Instant#MAX} if never. */
+  /** When a health verdict may next change without an event; {@link Instant#MAX} if never. */
   Instant until() {
     return judged.values().stream()
         .map(each -> each.health().until())
@@ -213,9 +211,9 @@ record Overview(
   }
 
   /**
-   * Returns what a client lacks that has an earlier overview, as JSON: null for rows that are gone.
+   * Returns the changes since an earlier overview as JSON, in which removed rows are null.
    *
-   * @param now the manager's time; null to leave it out
+   * @param now the manager's time; null to omit it
    */
   String after(Overview known, Rights rights, @Nullable Instant now) {
     ObjectNode stacks = stacks(rights);
@@ -240,7 +238,7 @@ record Overview(
     return json.toString();
   }
 
-  /** A stack is judged by the services that the client may read. */
+  /** Summarizes each stack's health, counting only the services that the client may read. */
   private ObjectNode stacks(Rights rights) {
     Map<String, List<Judged>> stacks = new TreeMap<>();
     for (Judged each : judged.values()) {

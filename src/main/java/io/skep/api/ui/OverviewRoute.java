@@ -28,9 +28,10 @@ import org.apache.pekko.util.ByteString;
 import org.jspecify.annotations.Nullable;
 
 /**
- * {@code GET /skep/v1/overview}: an {@link Overview}, and with {@code follow} its changes as
- * server-sent events. These are gathered for a second, or for up to three if they take more than a
- * hundredth of that to compute. Without clients it costs nothing.
+ * {@code GET /skep/v1/overview}: the dashboard's summary of services, tasks and nodes, and with
+ * {@code follow} its changes as server-sent events. Changes are batched for 100 times as long as
+ * the last overview took to compute, but for one to three seconds. Without clients, nothing is
+ * computed.
  */
 public final class OverviewRoute {
   private static final long PAUSE_NANOS = Duration.ofSeconds(1).toNanos();
@@ -44,14 +45,12 @@ public final class OverviewRoute {
   private final Identities identities;
   private final Executor threads;
 
-  /** Creates the route. */
   public OverviewRoute(Gate gate, Identities identities, Executor threads) {
     this.gate = gate;
     this.identities = identities;
     this.threads = threads;
   }
 
-  /** Adds the route to the table. */
   public void addTo(Router.Builder routes) {
     routes.get("/skep/v1/overview", gate.viewing(gate.ofView(this::answer)));
   }
@@ -116,7 +115,7 @@ public final class OverviewRoute {
     return feed;
   }
 
-  /** Computes each overview once, when the first client waits for it. */
+  /** Computes each overview once for all clients, when the first one waits for it. */
   private final class Feed {
     private final LiveView live;
     private Overview latest = Overview.EMPTY;
@@ -127,7 +126,7 @@ public final class OverviewRoute {
       this.live = live;
     }
 
-    /** Returns an overview after the known one, which includes the event with this index. */
+    /** Returns an overview newer than {@code known} that includes the event with this index. */
     synchronized CompletionStage<Overview> after(Overview known, long index) {
       if (latest.number() > known.number()
           && latest.view().index() >= index
@@ -151,7 +150,7 @@ public final class OverviewRoute {
                   : after(known, index));
     }
 
-    /** Completes at the next event, or when a verdict may have changed by time alone. */
+    /** Completes at the next event, or when a health verdict may change because time has passed. */
     private CompletionStage<SwarmView> outdated(Overview overview) {
       CompletableFuture<SwarmView> next =
           live.reached(overview.view().index() + 1).toCompletableFuture().copy();

@@ -28,7 +28,7 @@ import java.util.Objects;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** The JSON of the rows of an {@link Overview}. */
+/** Encodes nodes, services and tasks as the JSON rows of the dashboard's {@link Overview}. */
 final class OverviewRows {
   private OverviewRows() {}
 

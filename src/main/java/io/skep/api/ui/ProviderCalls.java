@@ -14,7 +14,7 @@ import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 
-/** Sends the requests of the OpenID library, which would otherwise use a client of its own. */
+/** Sends the OpenID library's requests to the identity provider through Skep's HTTP client. */
 final class ProviderCalls implements ResourceRetriever {
   private static final Duration PATIENCE = Duration.ofSeconds(10);
 
@@ -48,7 +48,7 @@ final class ProviderCalls implements ResourceRetriever {
           .forEach((name, values) -> values.forEach(value -> builder.header(name, value)));
       return builder.build();
     } catch (IllegalArgumentException e) {
-      // The message of the cause may have a token in it.
+      // Does not repeat the cause's message, which may contain a token.
       throw new IOException("no valid HTTP request can be sent to " + request.getURL(), e);
     }
   }

@@ -10,18 +10,19 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * Reads name and groups from the claims of an identity provider.
+ * Reads a user's name and groups from OpenID Connect claims, allowing for the quirks of Microsoft
+ * Entra ID and Keycloak.
  *
- * @param settings {@code skep.oidc}
- * @param sources the claims of the ID token, and then those of UserInfo
+ * @param settings the {@code skep.oidc} settings
+ * @param sources the claims of the ID token, followed by those of UserInfo
  */
 record ProviderUser(Config settings, List<Map<String, Object>> sources) {
   private static final String EMAIL = "email";
 
-  /** The standard's claim, and Entra's optional one. */
+  /** The claims that mark an email address as verified: the standard one, and Entra's. */
   private static final List<String> VERIFIED = List.of("email_verified", "xms_edov");
 
-  /** Whether a further source could add nothing. */
+  /** Whether all needed claims are present, so that UserInfo need not be queried. */
   boolean isComplete() {
     return isNamed()
         && (!groups().isEmpty() || isOfEntra())
@@ -32,10 +33,10 @@ record ProviderUser(Config settings, List<Map<String, Object>> sources) {
     return name().isPresent();
   }
 
-  /** Returns who the user is, or refuses the sign-in. */
+  /** Returns the user's principal; throws if the name is unusable or unverified. */
   Principal principal() {
     Principal user = new Principal("oidc", name().orElse(""));
-    // A name must not look like that of another user behind a manager.
+    // Reject a name that ends like the "@managerID" suffix, which could impersonate a user.
     if (!user.name().matches("\\p{Graph}{1,255}") || !user.subject().equals(user.toString())) {
       throw OpenIdConnect.refused(
           "the provider gives no usable %s (expected: skep.oidc.name-claim names one of %s)"
@@ -48,7 +49,7 @@ record ProviderUser(Config settings, List<Map<String, Object>> sources) {
                       .toList()));
     }
     List<Boolean> verdicts = verdicts().toList();
-    // Entra has no such claim by default; the tenant's administrators set the addresses.
+    // Entra sends no such claim by default, but only tenant administrators set its addresses.
     if (mustBeVerified() && (verdicts.isEmpty() ? !isOfEntra() : verdicts.contains(false))) {
       throw OpenIdConnect.refused(
           "the provider has not verified "
@@ -59,7 +60,7 @@ record ProviderUser(Config settings, List<Map<String, Object>> sources) {
     return user;
   }
 
-  /** Keycloak's paths count with and without their first slash. */
+  /** Returns the groups. A Keycloak group path is listed with and without its leading slash. */
   List<String> groups() {
     return values(settings.getString("groups-claim"))
         .<Object>flatMap(
@@ -72,7 +73,7 @@ record ProviderUser(Config settings, List<Map<String, Object>> sources) {
         .toList();
   }
 
-  /** Whether Entra has put a pointer in the place of the groups. */
+  /** Whether Entra has replaced the groups with an overage claim, because there are too many. */
   boolean hasTooManyGroups() {
     return groups().isEmpty()
         && Stream.of("_claim_names." + settings.getString("groups-claim"), "hasgroups")
@@ -81,7 +82,7 @@ record ProviderUser(Config settings, List<Map<String, Object>> sources) {
             .isPresent();
   }
 
-  /** An account of Entra without a mailbox has only its principal name. */
+  /** Returns the name claim; for an Entra account without email, its user principal name. */
   private Optional<String> name() {
     return text(nameClaim())
         .or(
@@ -91,7 +92,7 @@ record ProviderUser(Config settings, List<Map<String, Object>> sources) {
                     : Optional.empty());
   }
 
-  /** Whether the address is verified, from the sources that do not speak of another address. */
+  /** Returns the verification claims of those sources whose email is the user's name. */
   private Stream<Boolean> verdicts() {
     String address = name().orElse("");
     return sources.stream()
@@ -124,9 +125,7 @@ record ProviderUser(Config settings, List<Map<String, Object>> sources) {
     return sources.stream().flatMap(claims -> value(claims, claim).stream());
   }
 
-  /**
-   * Dots lead into objects, as in {@code realm_access.roles}, unless a claim has them in its name.
-   */
+  /** Looks up a claim by its literal name, else as a path such as {@code realm_access.roles}. */
   private static Optional<Object> value(Map<?, ?> claims, String path) {
     Object whole = claims.get(path);
     if (whole != null) {

@@ -39,15 +39,12 @@ import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/**
- * The networks, secrets, configs and volumes that a client may read, with the services that use
- * them.
- */
+/** Lists the readable networks, secrets, configs and volumes, with the services using them. */
 final class ResourceUsers {
   private final SwarmView view;
   private final Rights rights;
 
-  /** The services, in the order of their names, by the ids of the objects that they use. */
+  /** Maps the ID of a network, secret or config to the services that use it, in name order. */
   private final Map<String, Set<ServiceId>> users = new HashMap<>();
 
   private final Map<String, Volume> volumes = new TreeMap<>();

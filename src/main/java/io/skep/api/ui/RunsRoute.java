@@ -30,8 +30,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 
 /**
- * {@code GET /skep/v1/services/{id}/runs}. The swarm keeps the tasks of few runs, so an earlier run
- * is read from the view right before the next one began.
+ * {@code GET /skep/v1/services/{id}/runs}: lists the recent runs of a job. The swarm retains the
+ * tasks of only a few runs, so an earlier run is read from the swarm's past state just before the
+ * next run began.
  */
 public final class RunsRoute {
   private static final int REMEMBERED = 500;
@@ -42,16 +43,14 @@ public final class RunsRoute {
   private final Gate gate;
   private final Executor threads;
 
-  /** Runs that are over, by the start of the next. A view of the past is costly. */
+  /** Caches finished runs by the start of the next run, because past states are costly. */
   private final SequencedMap<Start, JobRun> over = new LinkedHashMap<>();
 
-  /** Creates the route, with threads that may block. */
   public RunsRoute(Gate gate, Executor threads) {
     this.gate = gate;
     this.threads = threads;
   }
 
-  /** Adds the route to the table. */
   public void addTo(Router.Builder routes) {
     routes.get(
         "/skep/v1/services/{id}/runs",

@@ -20,9 +20,8 @@ import java.time.Instant;
 import java.util.Locale;
 import java.util.concurrent.CompletionStage;
 
-/** {@code GET /skep/v1/timeline}: a page of the {@link TimelineReader}. */
+/** {@code GET /skep/v1/timeline}: a page of the swarm's events for the dashboard. */
 public record TimelineRoute(Gate gate) {
-  /** Adds the route to the table. */
   public void addTo(Router.Builder routes) {
     routes.get("/skep/v1/timeline", gate.viewing(this::answer));
   }

@@ -10,12 +10,9 @@ import java.util.Map;
 import java.util.Optional;
 import org.apache.pekko.util.ByteString;
 
-/**
- * The files of the dashboard, as they are written: there is no build step. They have no data of the
- * swarm.
- */
+/** Serves the dashboard's static files, which need no build step and contain no swarm data. */
 final class UiAssets {
-  /** The paths in the jars of the libraries, with the versions of the pom. */
+  /** The libraries' paths inside their WebJars; the versions must match {@code pom.xml}. */
   private static final Map<String, String> LIBRARIES =
       Map.of(
           "lib/uplot.js",

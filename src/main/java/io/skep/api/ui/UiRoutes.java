@@ -22,8 +22,9 @@ import java.util.concurrent.Executor;
 import java.util.function.Function;
 
 /**
- * {@code /ui}, and the ways to sign in. A session is a bearer token, not a cookie, which browsers
- * would also send to all other ports of the host.
+ * Serves the dashboard at {@code /ui}, and its sign-in by one-time link or OpenID Connect. A
+ * session is a bearer token rather than a cookie, because browsers would also send a cookie to all
+ * other ports of the host.
  */
 public final class UiRoutes {
   private static final int MOST_PORTS = 16;
@@ -32,7 +33,7 @@ public final class UiRoutes {
   /** The loopback ports that were opened, by number. They stay open until the daemon stops. */
   private final SequencedMap<Integer, ListenAddress> opened = new LinkedHashMap<>();
 
-  /** Opens a port whose clients need a token. */
+  /** Opens an API port whose clients must present a token. */
   public interface Ports {
     ListenAddress open(ListenAddress.Tcp address) throws IOException;
   }
@@ -43,7 +44,6 @@ public final class UiRoutes {
   private final Config oidc;
   private final Executor threads;
 
-  /** Creates the routes, with the settings of {@code skep.oidc}. */
   public UiRoutes(Gate gate, Sessions sessions, Ports ports, Config oidc, Executor threads) {
     this.gate = gate;
     this.sessions = sessions;
@@ -52,7 +52,6 @@ public final class UiRoutes {
     this.threads = threads;
   }
 
-  /** Adds the routes to the table. */
   public void addTo(Router.Builder routes) {
     routes
         .get("/ui", blocking(request -> redirect("/ui/")))
@@ -81,7 +80,7 @@ public final class UiRoutes {
     return ApiResponse.empty(302).with("Location", to).with("Cache-Control", "no-store");
   }
 
-  /** Without a valid link, tells whether there is another way. */
+  /** Exchanges a sign-in link for a session token, and reports whether OIDC is available. */
   private ApiResponse session(ApiRequest request) {
     return ApiResponse.json(
         200,
@@ -102,7 +101,7 @@ public final class UiRoutes {
                 + sessions.link(request.principal(), List.of())));
   }
 
-  /** Returns the port that was asked for; for none or 0, any. */
+  /** Returns the requested loopback port, opening it if needed; none or 0 means any port. */
   private ListenAddress loopback(JsonNode asked) {
     int port = asked.isMissingNode() || asked.isNull() ? 0 : asked.asInt(-1);
     if (port < 0 || port > LAST_PORT) {

@@ -1,4 +1,4 @@
-/** Serves the dashboard, whose own files are resources of this package. */
+/** Serves the web dashboard, whose static files are resources of this package. */
 @NullMarked
 package io.skep.api.ui;
 
