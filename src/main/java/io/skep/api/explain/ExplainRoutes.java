@@ -45,19 +45,15 @@ import org.jspecify.annotations.Nullable;
  */
 public final class ExplainRoutes {
   private final Gate gate;
+
+  /** Runs the work that reads from disk. */
   private final Executor reader;
 
-  /**
-   * Creates the routes.
-   *
-   * @param reader runs tasks that read from disk
-   */
   public ExplainRoutes(Gate gate, Executor reader) {
     this.gate = gate;
     this.reader = reader;
   }
 
-  /** Adds the routes to the table. */
   public Router.Builder addTo(Router.Builder routes) {
     return routes.get("/skep/v1/tasks/{id}/explain", gate.reading(this::explain));
   }
@@ -115,7 +111,8 @@ public final class ExplainRoutes {
         .ifPresent(entry -> schedule(json, entry.value(), request.receivedAt()));
     Optional<LoggedEvent> assigned =
         assigned(swarm, found.id())
-            // The next run of a job needs no history, however long ago the last one was.
+            // A cron job is still explained if its last placement is older than the history
+            // horizon.
             .filter(event -> !json.has("schedule") || decidedAfter(event) >= horizon);
     if (assigned.isEmpty()) {
       json.put("source", "present");
@@ -166,7 +163,7 @@ public final class ExplainRoutes {
             () -> new ApiException(404, "the journal no longer holds what led to this placement"));
   }
 
-  /** Returns the last event that the scheduler knew. */
+  /** Returns the index of the last event that the scheduler had seen when it placed the task. */
   private static long decidedAfter(LoggedEvent event) {
     return event.recorded().event() instanceof TaskAssigned assigned && assigned.round() != null
         ? assigned.round().seen()
@@ -186,6 +183,7 @@ public final class ExplainRoutes {
     }
   }
 
+  /** Returns the event that assigned the task to a node, if the journal has it. */
   private static Optional<LoggedEvent> assigned(ActiveSwarm swarm, TaskId id) {
     return swarm
         .history()

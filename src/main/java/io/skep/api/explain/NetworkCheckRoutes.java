@@ -19,9 +19,9 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 
 /**
- * The routes that find faults in networks. {@code GET /skep/v1/networks/check} tells what keeps
- * nodes apart, {@code GET /skep/v1/networks/trace} what a connection meets, and {@code GET
- * /skep/v1/networks/{id}/explain} who uses a network's addresses.
+ * Routes that diagnose networks. {@code GET /skep/v1/networks/check} reports connectivity faults
+ * between nodes, {@code GET /skep/v1/networks/trace} follows one connection step by step, and
+ * {@code GET /skep/v1/networks/{id}/explain} lists who uses a network's addresses.
  */
 public final class NetworkCheckRoutes {
   private static final String ALL = "/skep/v1/networks/";
@@ -33,7 +33,7 @@ public final class NetworkCheckRoutes {
   }
 
   public void addTo(Router.Builder routes) {
-    // The leader has the sessions in which nodes are asked.
+    // These two query the nodes, and only the leader has sessions with the nodes.
     routes.get(ALL + "check", gate.leading(this::check));
     routes.get(ALL + "trace", gate.leading(this::trace));
     routes.get(ALL + "{id}/explain", gate.reading(gate.ofView(NetworkCheckRoutes::explain)));

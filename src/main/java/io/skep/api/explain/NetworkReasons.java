@@ -11,7 +11,7 @@ import io.skep.state.SubnetOverlap;
 import io.skep.state.SwarmView;
 import java.util.Optional;
 
-/** Renders what {@link NetworkUse} says. */
+/** Renders as JSON which addresses a task has and who uses the addresses of a network. */
 record NetworkReasons(SwarmView view) {
   /** The networks of a task, each with its address there, or the reason why it has none. */
   ArrayNode ofTask(Task task) {
@@ -24,7 +24,7 @@ record NetworkReasons(SwarmView view) {
     return all;
   }
 
-  /** The subnets of a network with the number of free addresses, and who has the others. */
+  /** The subnets of a network with their free address counts, and each address in use. */
   ObjectNode ofNetwork(String asked) {
     var found = NetworkRoutes.find(view, asked);
     NetworkId id = found.id();

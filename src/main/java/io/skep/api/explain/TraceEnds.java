@@ -18,12 +18,12 @@ import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** Finds the ends of a connection by the names that users give them. */
+/** Resolves the source and destination of a network trace from the names that the user typed. */
 record TraceEnds(SwarmView view) {
   private static final Pattern PORT = Pattern.compile(":(\\d{1,5})(?:/(tcp|udp|sctp))?");
   private static final int SHORTEST_ID = 4;
 
-  /** Finds where a connection begins. A service stands for one of its tasks. */
+  /** Resolves the source. A service resolves to its newest task, preferring running tasks. */
   TraceEnd from(String asked) {
     if (asked.equals("outside")) {
       return new TraceEnd.Outside();
@@ -34,7 +34,7 @@ record TraceEnds(SwarmView view) {
         : end;
   }
 
-  /** Finds where a connection ends. */
+  /** Resolves the destination: a port such as {@code :80/tcp}, a task, service or container. */
   TraceEnd to(String asked) {
     Matcher port = PORT.matcher(asked);
     return port.matches()
@@ -74,7 +74,7 @@ record TraceEnds(SwarmView view) {
             () -> new ApiException(404, "no task, service or container is called " + asked));
   }
 
-  /** A plain container by its name or the start of its id, or that of a task by its id. */
+  /** Finds a standalone container by name or id prefix, or a task by its container's id prefix. */
   private Optional<TraceEnd> container(String asked) {
     boolean isId = asked.length() >= SHORTEST_ID;
     Optional<TraceEnd> plain =
@@ -103,7 +103,7 @@ record TraceEnds(SwarmView view) {
     TraceEnd find();
   }
 
-  /** The object, unless there is none. An ambiguous name is an error of its own. */
+  /** Returns empty on a 404. Other errors, such as an ambiguous name, propagate. */
   private static Optional<TraceEnd> found(Lookup lookup) {
     try {
       return Optional.of(lookup.find());

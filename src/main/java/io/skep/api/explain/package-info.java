@@ -1,4 +1,4 @@
-/** Routes that say why a task waits, or why a network fails. */
+/** Routes that explain why a task is pending, or why a network connection fails. */
 @NullMarked
 package io.skep.api.explain;
 

@@ -15,29 +15,30 @@ import java.util.function.BooleanSupplier;
 import org.apache.pekko.http.javadsl.model.HttpRequest;
 
 /**
- * The forwarded requests whose clients have left. Only the manager that a client talks to notices
- * that, so it sends the leader a notice. The leader's work then ends as if the client were its own.
+ * Tracks forwarded requests whose clients have disconnected. Only the manager that a client is
+ * connected to can detect the disconnect, so that manager sends the leader a notice. The leader
+ * then cancels the work as it would for a client of its own.
  */
 public final class AbandonedRequests {
-  /** The header that names a forwarded request for a later notice. */
+  /** The header that gives a forwarded request the id to which a later notice refers. */
   static final String HEADER = "X-Skep-Call";
 
   private static final String PATH = "/control/v1/abandoned/";
   private static final Duration LOOK_AFTER = Duration.ofMillis(500);
 
-  /** A notice may overtake its request, so the newest ones are kept, whatever they are about. */
+  /** A notice may arrive before its request, so notices for unknown requests are stored too. */
   private static final int KEPT = 4_096;
 
   private record Call(NodeId manager, String id) {}
 
   private final SequencedSet<Call> abandoned = new LinkedHashSet<>();
 
-  /** The notice for the request with this value of {@link #HEADER}. */
+  /** Builds the notice that the client of the request with this {@link #HEADER} value is gone. */
   static HttpRequest notice(String id) {
     return HttpRequest.POST(PATH + id);
   }
 
-  /** Runs {@code notify} once if the client leaves before the response is there. */
+  /** Runs {@code notify} once if the client disconnects before the response arrives. */
   static void watch(Future<?> response, BooleanSupplier clientLeft, Runnable notify) {
     CompletableFuture.delayedExecutor(LOOK_AFTER.toMillis(), TimeUnit.MILLISECONDS)
         .execute(
@@ -66,10 +67,7 @@ public final class AbandonedRequests {
             });
   }
 
-  /**
-   * Tells whether the client of a forwarded request has left; managers of older releases never say
-   * so.
-   */
+  /** Returns a check for whether the client disconnected. Older managers never report that. */
   BooleanSupplier clientLeft(ControlRequest request) {
     NodeId manager = request.identity().node();
     String id = request.header(HEADER).orElse("");

@@ -30,18 +30,19 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
 
 /**
- * Lets one request succeed with each approval; works on the leader.
+ * Ensures on the leader that an approval (another user's consent to a restricted request) is used
+ * by only one successful request.
  *
- * <p>The events of an approved request name the approval, so the change itself proves its use, and
- * {@link ApprovalUsed} only follows. If a leader fails in between, the next one finds the change in
- * the log before it lets another request have the approval.
+ * <p>The events of an approved request carry the approval's id, so they prove that it was used;
+ * {@link ApprovalUsed} is written afterwards. If a leader fails in between, the next leader finds
+ * those events in the log before it admits another request with the same approval.
  */
 final class ApprovalUses {
   private final LiveView view;
   private final Commands commands;
   private final SwarmHistory history;
 
-  /** The last request in line for each approval. */
+  /** The last queued request for each approval id. Requests for one approval run one at a time. */
   private final Map<String, CompletableFuture<ApiResponse>> lines = new ConcurrentHashMap<>();
 
   ApprovalUses(LiveView view, Commands commands, SwarmHistory history) {
@@ -50,7 +51,7 @@ final class ApprovalUses {
     this.history = history;
   }
 
-  /** Returns a handler that runs this one only while the request's approval, if any, holds. */
+  /** Wraps the handler so that a request with an approval runs only while the approval is valid. */
   Handler guarding(Handler handler) {
     return request ->
         ApprovalHeader.of(request.headers())
@@ -59,7 +60,7 @@ final class ApprovalUses {
             .orElseGet(() -> handler.handle(request));
   }
 
-  /** Notes the use by a request that an earlier leader may have carried out. */
+  /** Records the use of the approval by a request that a previous leader may have executed. */
   CompletionStage<ApiResponse> noting(ApiRequest request, CompletionStage<ApiResponse> recovered) {
     return ApprovalHeader.of(request.headers())
         .filter(header -> header.use() == Use.ON_SUCCESS)
@@ -119,7 +120,7 @@ final class ApprovalUses {
         .isPresent();
   }
 
-  /** Notes a use that the log shows but the policy does not know yet. */
+  /** Records a use of the approval that is in the log but not yet in the access policy. */
   private void settle(String id) {
     Optional<LoggedEvent> change = holds(id) ? effect(id, approvedAt(id)) : Optional.empty();
     change.ifPresent(found -> note(id, found));
@@ -147,7 +148,7 @@ final class ApprovalUses {
     return history
         .from(after)
         .filter(event -> event.kind() != EntityKind.REFUSAL && event.kind() != EntityKind.REQUEST)
-        // The steps of a deployment name its approval long after its start has used that up.
+        // Skip deployment steps: they still carry the approval that the deployment's start used up.
         .filter(event -> DeploymentCause.of(event.recorded().meta().cause()).isEmpty())
         .filter(
             event -> {
@@ -157,7 +158,7 @@ final class ApprovalUses {
         .findFirst();
   }
 
-  /** If this fails, the next request for the approval finds the change again. */
+  /** Writes {@link ApprovalUsed}. If that fails, the next request with the approval retries it. */
   private void note(String id, LoggedEvent change) {
     Meta of = change.recorded().meta();
     commands

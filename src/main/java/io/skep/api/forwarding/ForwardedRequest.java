@@ -38,29 +38,23 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Forwards API requests from this manager's clients to the leader, and returns its responses. The
- * leader accepts the forwarding manager's statement about who its client is, and records the client
- * together with that manager. A manager cannot act as another node, as another manager's client or
- * as the leader.
+ * leader trusts the forwarding manager about who the client is, and records the client together
+ * with that manager. A manager cannot act as another node, as another manager's client or as the
+ * leader.
  */
 public final class ForwardedRequest {
   public static final String PATH = "/control/v1/api";
 
-  /**
-   * The status of a manager that received a request for the leader but is not the leader. The
-   * request was not executed.
-   */
+  /** The status from a manager that is not the leader. The request was not executed. */
   public static final int NOT_HERE = 421;
 
-  /**
-   * The status of a leader that lost leadership, or could no longer write, while it executed the
-   * request.
-   */
+  /** The status from a leader that lost leadership or could no longer write mid-request. */
   static final int LOST = 504;
 
   /**
-   * The status with which a manager refuses nodes that it does not know as managers. The leader
-   * knows all managers, so the sender of this status is not the leader. Unlike this one, a 403 of
-   * the API has the {@link #INDEX} header.
+   * The status with which a manager rejects a node that it does not know as a manager. The leader
+   * knows all managers, so the sender is not the leader. A 403 from the API itself is told apart by
+   * its {@link #INDEX} header.
    */
   private static final int FORBIDDEN = 403;
 
@@ -72,10 +66,7 @@ public final class ForwardedRequest {
 
   private static final String RAW_TARGET = "Raw-Request-URI";
 
-  /**
-   * The maximum size in bytes of a response that is buffered. Longer ones, and those of unknown
-   * length, are streamed.
-   */
+  /** Larger responses, and those of unknown length, are streamed instead of buffered. */
   private static final long SHORT = 4L << 20;
 
   private static final Duration ANSWER = Duration.ofSeconds(30);
@@ -96,10 +87,7 @@ public final class ForwardedRequest {
   /** The result of forwarding a request. */
   sealed interface Passed {}
 
-  /**
-   * The leader responded, and this manager's view includes the changes made by the request, or has
-   * been waited for long enough.
-   */
+  /** The leader responded. For a write, this manager's view has caught up or the wait timed out. */
   record Answered(ApiResponse response) implements Passed {}
 
   /** The manager is not the leader or not reachable. The request was not executed. */
@@ -121,7 +109,7 @@ public final class ForwardedRequest {
    *
    * @param more additional headers: the request's id, and the index from which to search for its
    *     result if it was sent to another leader before
-   * @return never fails
+   * @return a stage that never fails
    */
   CompletionStage<Passed> send(
       InetSocketAddress leader, ApiRequest request, Map<String, String> more) {
@@ -141,8 +129,8 @@ public final class ForwardedRequest {
   }
 
   /**
-   * Uses a connection of its own, as long requests may hold all those of the pool. If the notice is
-   * lost, the leader merely finishes the work.
+   * Notifies the leader that the client has disconnected. Uses a separate connection, because long
+   * requests may occupy the whole pool. If the notice is lost, the leader just finishes the work.
    */
   private void abandon(InetSocketAddress leader, String call) {
     var _ =

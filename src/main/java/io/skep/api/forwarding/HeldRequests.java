@@ -10,10 +10,10 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 
 /**
- * A queue of requests that wait for a leader, in order of arrival. Normally one request at a time
- * is released to look for the leader, and each one that gets a response releases the next two. If
- * {@code open} is true, a few are released at a time. Releasing hundreds of them at once would take
- * CPU time from a new leader just when it needs it to take over.
+ * A FIFO queue of requests that wait for a leader. Normally one request at a time is released to
+ * try to reach the leader, and each one that gets a response releases the next two. While {@code
+ * mayReleaseBatch} is true, a few are released at a time. Releasing hundreds together would take
+ * CPU time from a new leader just when it is taking over.
  */
 final class HeldRequests {
   private static final Duration LOOK_AGAIN = Duration.ofMillis(20);
@@ -24,16 +24,10 @@ final class HeldRequests {
   private final ArrayDeque<Held> waiting = new ArrayDeque<>();
   private boolean looking;
 
-  /**
-   * Creates an empty queue.
-   *
-   * @param open whether several requests may be released at a time
-   */
   HeldRequests(BooleanSupplier open) {
     this.open = open;
   }
 
-  /** A waiting request. */
   private record Held(CompletableFuture<Void> turn, long deadline) {}
 
   /**
@@ -87,7 +81,7 @@ final class HeldRequests {
     give(turns);
   }
 
-  /** Removes the first requests, and all whose deadline has passed. */
+  /** Removes and returns up to {@code maxCount} requests from the head, plus all expired ones. */
   private List<Held> next(int most) {
     List<Held> turns = new ArrayList<>();
     while (turns.size() < most && !waiting.isEmpty()) {

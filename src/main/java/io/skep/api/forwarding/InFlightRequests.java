@@ -10,9 +10,9 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * The open client requests of a manager. They may wait for another manager, for the view or for an
- * actor. When this node stops or is demoted, some of these would never respond, so closing this
- * completes all open requests with an error.
+ * Tracks the open client requests of a manager. They may wait for another manager, for the view or
+ * for an actor. When this node stops or is demoted, some of them would never complete, so {@link
+ * #close} fails them all.
  */
 final class InFlightRequests implements AutoCloseable {
   static final String ENDED =
@@ -22,7 +22,7 @@ final class InFlightRequests implements AutoCloseable {
   private final AtomicLong numbers = new AtomicLong();
   private volatile boolean closed;
 
-  /** Returns a copy of the stage that also fails, with status 503, when this is closed. */
+  /** Returns a copy of the stage that also fails, with status 503, on {@link #close}. */
   <T> CompletionStage<T> answered(CompletionStage<T> answer) {
     CompletableFuture<T> mine = new CompletableFuture<>();
     long number = numbers.incrementAndGet();

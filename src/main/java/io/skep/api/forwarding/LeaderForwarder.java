@@ -23,8 +23,8 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Executes requests on the leader: here if this manager leads, otherwise by forwarding them. If the
- * leader changes meanwhile, the request goes to the next one.
+ * Executes requests on the leader: locally if this manager leads, otherwise by forwarding them. If
+ * the leader changes in the meantime, the request goes to the new leader.
  */
 final class LeaderForwarder {
   private static final Duration LOOK_AFTER = Duration.ofMillis(500);
@@ -86,7 +86,7 @@ final class LeaderForwarder {
         new Call(
             request,
             approvals.guarding(here),
-            // The start of the ID is enough to tell the managers apart, and people type this.
+            // Six characters tell the managers apart, and keep the request id short enough to type.
             "%.6s-%s".formatted(managers.self(), request.id()),
             view.current().index(),
             deadline.getAsLong());
@@ -99,15 +99,15 @@ final class LeaderForwarder {
    * A request on its way to the leader.
    *
    * @param id identifies the request on other managers
-   * @param after the index of an event before the request; its result can only be found after it
+   * @param after an event index from before the request, where the search for its result starts
    */
   private record Call(ApiRequest request, Handler here, String id, long after, long deadline) {}
 
   /**
-   * The leader that got the request but did not respond. The next leader can find out whether the
-   * request was executed.
+   * An attempt that a leader received but did not respond to. The next leader can find out from the
+   * journal whether the request was executed.
    *
-   * @param id identifies the request on that leader
+   * @param id identifies the request on the leader that did not respond
    */
   private record Lost(String leader, String id, ApiException words) {}
 
@@ -247,8 +247,8 @@ final class LeaderForwarder {
   }
 
   /**
-   * Gives up waiting for a leader that hangs, once another manager leads or there has been no
-   * leader for too long.
+   * Stops waiting for a leader that hangs, once another manager leads or there has been no leader
+   * for too long.
    */
   private void watch(
       CompletableFuture<ForwardedRequest.Passed> passed, String asked, InetSocketAddress address) {
@@ -268,6 +268,7 @@ final class LeaderForwarder {
             });
   }
 
+  /** Queues the call for another attempt, or fails it if waiting for a leader is pointless. */
   private CompletionStage<ApiResponse> later(Call call, @Nullable Lost lost) {
     Optional<String> why = lost == null ? journal.trouble() : Optional.empty();
     boolean over = System.nanoTime() - call.deadline() > 0 || leaderWait.isOver();

@@ -23,7 +23,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 
-/** Finds the leader for a request: this manager, or another one through its control port. */
+/** Routes requests to the leader: this manager, or another one through its control port. */
 public final class LeaderRoute implements LeaderClient, AutoCloseable {
   private static final int UNAVAILABLE = 503;
 
@@ -129,25 +129,22 @@ public final class LeaderRoute implements LeaderClient, AutoCloseable {
     return members.size() == 1 && members.getFirst().id().equals(managers.self());
   }
 
-  /** How long a new request waits for a leader, as a {@link System#nanoTime()} value. */
+  /** When a new request stops waiting for a leader, as a {@link System#nanoTime()} value. */
   private long deadline() {
     return System.nanoTime() + (isAlone() ? ALONE : wait).toNanos();
   }
 
   /** The state of this manager's journal. */
   public interface Journal {
-    /**
-     * Why no write through this manager can succeed at present; empty if writes may be possible.
-     */
+    /** Why no write through this manager can succeed right now; empty if writes may be possible. */
     Optional<String> trouble();
 
-    /** Whether this manager can write. */
     boolean writes();
 
     /** The index of the last event that this manager has. */
     long length();
 
-    /** As {@link SwarmJournal#lengthIfLeading()}. */
+    /** See {@link SwarmJournal#lengthIfLeading()}. */
     CompletionStage<OptionalLong> lengthIfLeading();
   }
 
@@ -213,7 +210,6 @@ public final class LeaderRoute implements LeaderClient, AutoCloseable {
     return managers.leader().filter(id -> !id.equals(managers.self())).flatMap(this::address);
   }
 
-  /** The control address of a manager. */
   private Optional<InetSocketAddress> address(String id) {
     return view.current()
         .node(new NodeId(id))

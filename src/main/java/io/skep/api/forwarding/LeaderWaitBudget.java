@@ -6,10 +6,9 @@ import java.util.function.LongSupplier;
 
 /**
  * Limits how long requests wait for a leader. The limit applies to all requests together and starts
- * when this manager loses contact with the leader. So requests wait during an election, but fail at
- * once on a manager that has been disconnected for longer, and the client can try another one.
- *
- * <p>Thread-safe.
+ * when this manager loses contact with the leader. So requests wait during an election, but fail
+ * immediately on a manager that has been disconnected for longer, and the client can try another
+ * one. Thread-safe.
  */
 final class LeaderWaitBudget {
   private final BooleanSupplier led;

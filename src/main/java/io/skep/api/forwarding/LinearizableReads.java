@@ -22,7 +22,7 @@ import java.util.function.Supplier;
 final class LinearizableReads {
   private static final Duration LOOK_AGAIN = Duration.ofMillis(50);
 
-  /** How long a request that only this manager can answer waits for it, as after an election. */
+  /** How long a request that only this manager can answer waits for the view to catch up. */
   private static final Duration CATCH_UP = Duration.ofSeconds(5);
 
   private final Supplier<CompletionStage<OptionalLong>> lengthIfLeading;
@@ -32,10 +32,10 @@ final class LinearizableReads {
   private final Leaderless leaderless;
 
   /**
-   * Creates the reads of a manager.
+   * Creates the read path of a manager.
    *
    * @param lengthIfLeading see {@link io.skep.journal.SwarmJournal#lengthIfLeading()}
-   * @param readIndexQuery asks the leader if it is another manager
+   * @param readIndexQuery queries the leader if it is another manager
    * @param pass forwards a request to the leader
    */
   LinearizableReads(
@@ -53,17 +53,15 @@ final class LinearizableReads {
 
   /** The limits for waiting for a leader, and the error when there is none. */
   interface Leaderless {
-    /** How long a new request may wait, as a {@link System#nanoTime()} value. */
+    /** The time until which a new request may wait, as a {@link System#nanoTime()} value. */
     long deadline();
 
     /** Whether requests should fail before their deadline. */
     boolean isHopeless();
 
-    /** The error for a request that found no leader. */
     ApiException refusal();
   }
 
-  /** How complete this manager's view is. */
   private enum Known {
     /** The view includes all events acknowledged before the read. */
     ALL,
@@ -74,8 +72,8 @@ final class LinearizableReads {
   }
 
   /**
-   * Answers a read here or through the leader. Fails with an {@link ApiException} with Swarm's
-   * message.
+   * Answers a read locally or through the leader. Fails with an {@link ApiException} that has
+   * Docker Swarm's message if there is no leader.
    */
   CompletionStage<ApiResponse> answer(ApiRequest request, Handler here) {
     return ForwardedRequest.isForwarded(request)
@@ -130,9 +128,7 @@ final class LinearizableReads {
             });
   }
 
-  /**
-   * Returns {@code ALL} or {@code LESS}. Waits for a leader, and fails if there is none in time.
-   */
+  /** Waits for a leader and compares the view with its log. Fails if there is no leader in time. */
   private CompletionStage<Known> known(long deadline) {
     return here()
         .thenCompose(

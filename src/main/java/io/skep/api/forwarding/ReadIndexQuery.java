@@ -12,8 +12,8 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Asks the leader for the index of the last event. Requests are batched: only one query is in
- * flight, and all callers that arrive meanwhile share the next one, since the result of the current
+ * Queries the leader for the index of its last event. Queries are batched: only one is in flight,
+ * and all callers that arrive in the meantime share the next one, because the result of the current
  * one may be too old for them. Thread-safe.
  */
 final class ReadIndexQuery {
@@ -58,9 +58,7 @@ final class ReadIndexQuery {
     return mine;
   }
 
-  /**
-   * Called when the leader may have changed: stops waiting for the response of the previous one.
-   */
+  /** Called when the leader may have changed: stops waiting for the previous leader's response. */
   void giveUp() {
     CompletableFuture<OptionalLong> old;
     synchronized (this) {

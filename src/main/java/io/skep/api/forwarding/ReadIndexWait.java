@@ -23,13 +23,10 @@ public final class ReadIndexWait {
 
   private final LiveView view;
   private final Duration timeout;
+
+  /** The highest event index that a response referred to before the view had reached it. */
   private final AtomicLong owed = new AtomicLong();
 
-  /**
-   * Creates a wait.
-   *
-   * @param timeout how long a response waits for the view
-   */
   public ReadIndexWait(LiveView view, Duration timeout) {
     this.view = view;
     this.timeout = timeout;

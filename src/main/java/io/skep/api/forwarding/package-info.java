@@ -1,4 +1,4 @@
-/** A follower's way to the leader: it forwards writes, and catches up before reads. */
+/** Forwards a follower's writes to the leader, and makes its reads wait until it has caught up. */
 @NullMarked
 package io.skep.api.forwarding;
 

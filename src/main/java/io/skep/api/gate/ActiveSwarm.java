@@ -34,7 +34,7 @@ public record ActiveSwarm(
     AgentQuestions agents,
     LoginCheck logins,
     TransferProgress progress) {
-  /** A manager with the default limits, which keeps no output of tasks. */
+  /** Creates an instance with the default limits and without stored task output. */
   public ActiveSwarm(
       LiveView view,
       Commands commands,
@@ -65,7 +65,6 @@ public record ActiveSwarm(
         new TransferProgress());
   }
 
-  /** The limits of this manager. */
   public Limits limits() {
     return questions.limits();
   }

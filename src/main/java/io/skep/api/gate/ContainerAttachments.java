@@ -8,21 +8,21 @@ import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Gives containers of this node that belong to no task a place in networks of the swarm. The
- * managers decide on their addresses.
+ * Attaches this node's standalone containers (those of no task) to swarm networks. The managers
+ * allocate their addresses.
  */
 public interface ContainerAttachments {
-  /** A container's address, and the network on the engine in which it has it. */
+  /** A container's address, and the engine network that the address belongs to. */
   record Place(OverlayAttachment attachment, EngineOverlay overlay) {}
 
   /**
-   * Gets an address for a container, and makes sure that the engine has the network. Fails with
-   * {@link ApiException}: 404 for a network that the swarm does not have.
+   * Allocates an address for a container, and makes sure that the engine has the network. Fails
+   * with {@link ApiException}: 404 for a network that the swarm does not have.
    *
    * @param container its id, or the value of its label {@link
    *     io.skep.agent.engine.TaskLabels#CONTAINER}
    * @param network the name or id
-   * @param address the one that its user wants; null for any
+   * @param address the address that the user requested; null for any
    */
   CompletionStage<Place> attach(
       String container,
@@ -32,14 +32,14 @@ public interface ContainerAttachments {
       @Nullable String address);
 
   /**
-   * Follows a change of a container's networks: connects it to the gateway network or disconnects
-   * it, and waits until the node has taken note of it.
+   * Called after a container's networks changed: connects it to or disconnects it from the gateway
+   * network, and waits until the node has processed the change.
    */
   CompletionStage<Void> rewired(String container);
 
-  /** Prepares the networks of any container for its start. */
+  /** Prepares the networks of a container, standalone or not, before it starts. */
   CompletionStage<Void> starting(String container);
 
-  /** Gives the address back. Does nothing if the container has none in this network. */
+  /** Releases the address. Does nothing if the container has none in this network. */
   CompletionStage<Void> detach(String container, String networkId);
 }

@@ -18,8 +18,8 @@ import java.util.function.Supplier;
 import java.util.regex.Pattern;
 
 /**
- * Checks that this daemon can answer requests for swarm objects, and routes them to the leader
- * where needed.
+ * Wraps route handlers for swarm objects: checks that this daemon is a manager, forwards writes to
+ * the leader, and delays reads until the view (this manager's copy of the swarm state) is current.
  */
 public final class Gate {
   private static final int UNAVAILABLE = 503;
@@ -54,7 +54,6 @@ public final class Gate {
 
   private final SwarmLifecycle lifecycle;
 
-  /** Creates the gate to the swarm of this daemon. */
   public Gate(SwarmLifecycle lifecycle) {
     this.lifecycle = lifecycle;
   }
@@ -67,14 +66,14 @@ public final class Gate {
     return lifecycle.manager().orElseThrow(this::noManager);
   }
 
-  /** Returns the error of a node that does not manage: it is locked, a worker, or in no swarm. */
+  /** Returns the 503 error of a non-manager: it is locked, a worker, or not in a swarm. */
   public ApiException noManager() {
     return new ApiException(UNAVAILABLE, whyNot());
   }
 
   /**
-   * Wraps a handler that reads from the view: the current one, or that of the moment which the
-   * request names. The response then says which event was the last.
+   * Wraps a handler that reads from a view: the current one, or a past one if the request has an
+   * {@link AsOf} moment. In that case the response has a header with the index of the view.
    */
   public Handler ofView(ViewHandler handler) {
     return request ->
@@ -83,7 +82,10 @@ public final class Gate {
             .orElseGet(() -> handler.handle(request, () -> manager().view().current()));
   }
 
-  /** Returns the time that the client asks about, at which the view is judged. */
+  /**
+   * Returns the time to treat as "now" for the view: the requested time, the time of the requested
+   * event, or else the time at which the request arrived.
+   */
   public Instant time(ApiRequest request, SwarmView view) {
     AsOf moment = AsOf.of(request.query(), request.headers()).orElse(null);
     if (moment instanceof AsOf.Time(Instant time)) {
@@ -98,16 +100,16 @@ public final class Gate {
   }
 
   /**
-   * Returns the view of a moment. Fails with {@link ApiException} 404 if there was no swarm then,
-   * and 400 if the moment has not come yet.
+   * Returns the view at a past moment. Fails with {@link ApiException} 404 if there was no swarm
+   * then, and 400 if the moment is in the future.
    */
   public CompletionStage<SwarmView> view(AsOf moment, ApiRequest request) {
     return PastViews.at(manager(), moment, request);
   }
 
   /**
-   * Returns the view at the start of a period. One that begins before the swarm, or before the
-   * horizon of the retention, begins with it.
+   * Returns the view at the start of a period. A start before the oldest state that can still be
+   * restored is moved up to that state.
    */
   public CompletionStage<SwarmView> start(AsOf moment, ApiRequest request) {
     return index(moment, request)
@@ -120,7 +122,7 @@ public final class Gate {
 
   /**
    * Returns the index of the last event at a moment. Fails with {@link ApiException} 400 if the
-   * moment has not come yet.
+   * moment is in the future.
    */
   public CompletionStage<Long> index(AsOf moment, ApiRequest request) {
     return PastViews.index(manager(), moment, request);
@@ -137,8 +139,8 @@ public final class Gate {
   }
 
   /**
-   * Runs a change on the leader, and its dry run here: that takes no time from the leader, and one
-   * of an earlier release cannot mistake it for the change.
+   * Runs a change on the leader, but its dry run on this manager, so that dry runs put no load on
+   * the leader and a leader of an older release cannot mistake one for the real change.
    */
   public Handler changing(Handler change, Handler dryRun) {
     Handler real = leading(change);
@@ -157,7 +159,7 @@ public final class Gate {
             : begun(() -> led(handler, request));
   }
 
-  /** Whether it removes something, or changes a service or a node, as scaling and draining do. */
+  /** Whether the request may free disk space: a delete, a prune, or a service or node update. */
   private static boolean mayFreeSpace(ApiRequest request) {
     return request.method().equals("DELETE") || FREEING.matcher(request.path()).matches();
   }
@@ -167,7 +169,7 @@ public final class Gate {
     return swarm == null ? handler.handle(request) : swarm.leader().lead(request, handler);
   }
 
-  /** Waits while a manager is starting, instead of refusing the request. */
+  /** Delays the response while a manager is starting, instead of refusing the request. */
   private CompletionStage<ApiResponse> begun(Supplier<CompletionStage<ApiResponse>> answer) {
     return isBeginning()
         ? waitWhile(this::isBeginning, System.nanoTime() + READING.toNanos())
@@ -175,7 +177,7 @@ public final class Gate {
         : answer.get();
   }
 
-  /** Completes when a condition has ended, or at this {@link System#nanoTime}. */
+  /** Completes once the condition is false, or at the deadline in {@link System#nanoTime} terms. */
   public static CompletionStage<Void> waitWhile(BooleanSupplier condition, long deadline) {
     return !condition.getAsBoolean() || System.nanoTime() - deadline > 0
         ? CompletableFuture.completedStage(null)
@@ -196,7 +198,8 @@ public final class Gate {
    * acknowledged before the request; if the view cannot catch up, the leader answers.
    */
   public Handler reading(Handler handler) {
-    // A request that is passed on to the leader would lose the limits of its client.
+    // A client with restricted read rights is served here, because forwarding drops the
+    // restriction.
     return request ->
         begun(
             () ->
@@ -239,8 +242,8 @@ public final class Gate {
   }
 
   /**
-   * Whether this node has stopped managing that swarm, or manages it in another way, since the
-   * request began. A read must then be repeated.
+   * Whether {@code swarm} is no longer this node's active swarm, because the node has left, was
+   * demoted or has reopened since the request began. A read must then be repeated.
    */
   public static boolean isOver(SwarmLifecycle lifecycle, ActiveSwarm swarm) {
     return lifecycle.manager().filter(swarm::equals).isEmpty();
@@ -248,7 +251,7 @@ public final class Gate {
 
   /**
    * Completes once this manager's view includes all changes acknowledged before this call.
-   * Completes at once if this node is not a manager, or if the client accepts outdated data.
+   * Completes immediately if this node is not a manager, or if the client accepts outdated data.
    */
   public CompletionStage<Void> upToDate(ApiRequest request) {
     return takesStale(request) ? CompletableFuture.completedStage(null) : upToDate(lifecycle);
@@ -273,7 +276,6 @@ public final class Gate {
     return takesStale(request.headers());
   }
 
-  /** Whether the client accepts outdated data. */
   public static boolean takesStale(Headers headers) {
     return headers.value(STALE).filter(ALLOWED::equalsIgnoreCase).isPresent();
   }
@@ -285,7 +287,6 @@ public final class Gate {
     return stale == null ? answer : answer.thenApply(fresh -> fresh.with(STALE, stale));
   }
 
-  /** Whether this daemon is a worker in a swarm. */
   public boolean isWorker() {
     return lifecycle.manager().isEmpty() && whyNot().equals(WORKER);
   }

@@ -15,35 +15,35 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 /**
- * Finds the object that a request about the past names, also a removed one. May read from disk.
+ * Resolves the name or id in a history request to an object, which may have been removed. May read
+ * from disk.
  *
  * @see ObjectNames
  */
 public final class HistoryLookup {
-  /** The ids of objects that had the same name earlier, the last one first, separated by commas. */
+  /** Header with the comma-separated ids of previous objects of the same name, newest first. */
   public static final String EARLIER = "X-Skep-Earlier";
 
   private final SwarmView view;
   private final ObjectNames names;
 
-  /** Creates it for one request. */
   public HistoryLookup(StoredEvents log, SwarmView view) {
     this(log, view, persistenceId -> true);
   }
 
-  /** The same for a client that may know only the objects with some persistence ids. */
+  /** Creates a lookup that finds only objects whose persistence id passes {@code visible}. */
   public HistoryLookup(StoredEvents log, SwarmView view, Predicate<String> visible) {
     this.view = view;
     this.names = new ObjectNames(log, view, visible);
   }
 
-  /** Returns the object; throws {@link ApiException} 404 if there was none, 400 if several fit. */
+  /** Returns the object; throws {@link ApiException} 404 if none matches, 400 if several do. */
   public NamedObject object(EntityKind kind, String asked) {
     return find(List.of(kind), asked)
         .orElseThrow(() -> LostHistory.notFound(view, kind + " " + asked + " not found"));
   }
 
-  /** Returns the object of any of these kinds; throws {@link ApiException} 400 if several fit. */
+  /** Finds an object of any of these kinds; throws {@link ApiException} 400 if several match. */
   public Optional<NamedObject> find(List<EntityKind> kinds, String asked) {
     try {
       return names.find(kinds, asked);
@@ -53,8 +53,8 @@ public final class HistoryLookup {
   }
 
   /**
-   * Adds the header {@link #EARLIER} to an answer, if the client gave a name that other objects had
-   * before.
+   * Adds the {@link #EARLIER} header to a response, if the client gave a name that other objects
+   * had before.
    *
    * @param visible whether the client may know of such an object
    */

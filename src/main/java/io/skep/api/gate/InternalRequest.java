@@ -20,9 +20,11 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 import org.apache.pekko.util.ByteString;
 
-/** Requests that a manager makes to the leader for itself. Clients cannot reach their routes. */
+/**
+ * Sends requests from a manager to the leader on the manager's own behalf, with records as JSON
+ * bodies. Clients cannot reach these routes.
+ */
 public final class InternalRequest {
-  /** What their paths start with. */
   public static final String PREFIX = "/skep/internal/";
 
   private static final ObjectMapper JSON =
@@ -31,16 +33,16 @@ public final class InternalRequest {
   private InternalRequest() {}
 
   /**
-   * Sends a record to the leader; fails with {@link ApiException} unless that reports success.
+   * Sends a record to the leader; fails with {@link ApiException} if the leader reports an error.
    *
-   * @param here handles it if this manager leads
+   * @param here handles the request if this manager leads
    */
   public static CompletionStage<Void> send(
       Gate gate, Principal principal, String path, Record body, Handler here) {
     return exchange(gate, principal, path, body, here).thenAccept(answer -> {});
   }
 
-  /** Like {@link #send}, and returns the record of the leader's {@link #answer}. */
+  /** Like {@link #send}, but returns the record that the leader passed to {@link #answer}. */
   public static <T extends Record> CompletionStage<T> ask(
       Gate gate, Principal principal, String path, Record body, Handler here, Class<T> type) {
     return exchange(gate, principal, path, body, here)
@@ -59,7 +61,7 @@ public final class InternalRequest {
         .thenApply(answer -> JSON.convertValue(answer.get(), type));
   }
 
-  /** Returns the response with a record for the manager that has asked. */
+  /** Builds the leader's response to an internal request. */
   public static ApiResponse answer(Record body) {
     return ApiResponse.json(200, JSON.valueToTree(body));
   }
@@ -100,7 +102,7 @@ public final class InternalRequest {
             });
   }
 
-  /** Returns the record that was sent. */
+  /** Parses the body of an internal request. */
   public static <T extends Record> T read(ApiRequest request, Class<T> type) {
     return JSON.convertValue(request.json(), type);
   }

@@ -2,7 +2,7 @@ package io.skep.api.gate;
 
 import java.util.Locale;
 
-/** The state of this node in regard to a swarm, with Docker's names. */
+/** The swarm membership state of this node, with Docker's names. */
 public enum LocalNodeState {
   INACTIVE,
   PENDING,

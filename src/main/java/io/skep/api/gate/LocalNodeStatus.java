@@ -14,20 +14,16 @@ import java.util.Optional;
  */
 public record LocalNodeStatus(
     Optional<NodeId> node, String address, String error, List<Manager> managers) {
-  /** The status of a daemon that is not in a swarm. */
   public static final LocalNodeStatus OUTSIDE =
       new LocalNodeStatus(Optional.empty(), "", "", List.of());
 
-  /** The error of a locked swarm. */
   public static final String LOCKED_WORDS = Gate.LOCKED;
 
   /** The start of the error of a manager that has not read its log yet. */
   public static final String UNREAD_WORDS = "This manager has not read the events of its swarm yet";
 
-  /** The error when a daemon in a swarm is to join or create another one. */
   public static final String INSIDE_WORDS = Gate.EXISTS;
 
-  /** The error when a daemon outside a swarm is to leave one. */
   public static final String OUTSIDE_WORDS = Gate.NONE;
 
   /** The status of a node in a swarm without an error and without known managers. */
@@ -35,7 +31,6 @@ public record LocalNodeStatus(
     return new LocalNodeStatus(Optional.of(node), address, "", List.of());
   }
 
-  /** Copies the list. */
   public LocalNodeStatus {
     managers = List.copyOf(managers);
   }

@@ -4,23 +4,21 @@ import io.skep.api.http.ApiException;
 import io.skep.state.Horizon;
 import io.skep.state.SwarmView;
 
-/** Says that the retention has removed what a client asks for. */
+/**
+ * Builds the errors for history that retention has removed or archived. The horizon is the oldest
+ * event whose state can still be restored.
+ */
 public final class LostHistory {
   private static final int GONE = 410;
 
   private LostHistory() {}
 
-  /**
-   * Returns if the state after an event can still be restored; otherwise throws {@link
-   * ApiException} 410 with the horizon.
-   *
-   * @param now the present view
-   */
+  /** Throws {@link ApiException} 410 unless the state after the event can still be restored. */
   public static void requireKept(SwarmView now, long index) {
     requireKept(now, index, "right after event " + index);
   }
 
-  /** The same with the moment as the client has named it. */
+  /** Like the two-argument overload; {@code moment} describes the moment in the error message. */
   static void requireKept(SwarmView now, long index, String moment) {
     Horizon horizon = now.horizon();
     if (index < horizon.archived()) {
@@ -40,10 +38,8 @@ public final class LostHistory {
   }
 
   /**
-   * Returns the error for an object without events: it never existed, or it was removed too long
-   * ago.
-   *
-   * @param words the message without the second reason
+   * Returns the 404 for an object without events. If history was removed, the message adds that the
+   * object may have existed before the horizon.
    */
   public static ApiException notFound(SwarmView now, String words) {
     Horizon horizon = now.horizon();

@@ -10,22 +10,25 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.concurrent.CompletionStage;
 
-/** Restores the swarm as it was at some moment, from the event log. */
+/**
+ * Restores the swarm state at a past moment from the event log. That works back to the horizon, the
+ * oldest event whose state history retention has left restorable.
+ */
 public final class PastViews {
-  /** A client's "now" may be this far ahead of the manager's. */
+  /** How far a requested time may be in the future, because the client's clock may be ahead. */
   private static final Duration AHEAD = Duration.ofSeconds(5);
 
   private PastViews() {}
 
-  /** Returns the first event after which the state of the swarm is known. */
+  /** Returns the index of the oldest event whose resulting state can be restored. */
   public static long earliest(SwarmView now) {
     var cluster = now.cluster();
     return Math.max(now.horizon().index(), cluster == null ? 0 : cluster.createdIndex());
   }
 
   /**
-   * Returns the view of a moment. Fails with {@link ApiException} 404 if there was no swarm then,
-   * 400 if the moment has not come yet, and 410 if it is before the horizon of the retention.
+   * Returns the view at a moment. Fails with {@link ApiException} 404 if there was no swarm then,
+   * 400 if the moment is in the future, and 410 if it is before the horizon.
    */
   static CompletionStage<SwarmView> at(ActiveSwarm swarm, AsOf moment, ApiRequest request) {
     return swarm
@@ -52,7 +55,7 @@ public final class PastViews {
       case AsOf.Event(long given) -> given;
       case AsOf.Time(Instant time) when time.isAfter(now.plus(AHEAD)) ->
           throw new ApiException(400, "%s has not come yet (now: %s)".formatted(time, now));
-      // The time of the horizon is when its event was stored, to the millisecond.
+      // A time at or after the horizon's time never resolves to an event before the horizon.
       case AsOf.Time(Instant time) ->
           Math.max(
               time.isBefore(horizon.time()) ? 0 : horizon.index(),
@@ -62,7 +65,7 @@ public final class PastViews {
 
   private static SwarmView restored(ActiveSwarm swarm, AsOf moment, ApiRequest request) {
     long index = found(swarm, moment, request.receivedAt());
-    // The index of a time before the horizon is only that of an event which was kept.
+    // Errors quote the requested time, because before the horizon its index is only approximate.
     String named =
         moment instanceof AsOf.Time(Instant time) ? "at " + time : "right after event " + index;
     LostHistory.requireKept(swarm.view().current(), index, named);
@@ -75,8 +78,7 @@ public final class PastViews {
                   request.requireClient();
                   return swarm.history().after(after, SwarmHistory.PAGE);
                 });
-    LostHistory.requireKept(
-        swarm.view().current(), index, named); // It may have moved on meanwhile.
+    LostHistory.requireKept(swarm.view().current(), index, named); // The horizon may have advanced.
     if (view.horizon().isAhead()) {
       throw new ApiException(503, "the retention is removing this moment from the history");
     }

@@ -19,18 +19,18 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
 /**
- * The threads for requests that compute for long: plans, past moments and overviews. There are few
- * of them, so that the memory of such work is bounded. They are not virtual, as those would keep
- * all other requests from the processors.
+ * Thread pools for CPU-heavy requests: plans, past states and overviews. The pools are small, so
+ * that the memory of such work is bounded. They use platform threads, because busy virtual threads
+ * would starve all other requests.
  */
 public final class Questions {
   private static final long IDLE_SECONDS = 10;
 
-  /** Kinds of work that do not wait for each other. */
+  /** The kinds of work. Each has its own pool, so that they do not wait for each other. */
   public enum Kind {
     /** Dry runs, and plans for a drain, a rebalancing or an undo. */
     PLANS(2),
-    /** One at a time, so that questions about the past take little from the present. */
+    /** Restoring past states. One thread, so that it takes little CPU from the running swarm. */
     PAST(1),
     OVERVIEWS(2);
 
@@ -44,7 +44,7 @@ public final class Questions {
   private final Limits limits;
   private final Map<Kind, Executor> threads = new EnumMap<>(Kind.class);
 
-  /** Starts no thread yet; each ends when it is idle. */
+  /** Threads start on demand and exit when idle. */
   public Questions(Limits limits) {
     this.limits = limits;
     for (Kind kind : Kind.values()) {
@@ -61,17 +61,16 @@ public final class Questions {
     }
   }
 
-  /** The limits of this manager. */
   public Limits limits() {
     return limits;
   }
 
   /**
-   * Does the work when its turn comes, unless the client has left by then. Fails with {@link
-   * ApiException} 429 if too many wait.
+   * Queues the work, and skips it if the client has disconnected by the time it would start. Fails
+   * with {@link ApiException} 429 if the queue is full.
    */
   public <T> CompletionStage<T> answer(Kind kind, ApiRequest request, Supplier<T> work) {
-    request.requireClient(); // From here on the connection is watched.
+    request.requireClient(); // The first call starts watching for a disconnect.
     try {
       return CompletableFuture.supplyAsync(
           () -> {
@@ -90,7 +89,10 @@ public final class Questions {
     }
   }
 
-  /** The effort for a plan that begins now. It throws {@link ApiException} if the client leaves. */
+  /**
+   * Returns the time and size budget for a plan that starts now. Checking the budget throws {@link
+   * ApiException} once the client has disconnected.
+   */
   public Effort effort(ApiRequest request) {
     long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(limits.most(Limit.PLAN_TIME));
     return new Effort(

@@ -10,9 +10,7 @@ import io.skep.state.LoggedEvent;
 import java.util.List;
 import java.util.stream.Stream;
 
-/**
- * The swarm's event log, as far back as it is kept. May read from disk, so actors must not call it.
- */
+/** The retained part of the swarm's event log. May read from disk, so actors must not call it. */
 @FunctionalInterface
 public interface SwarmHistory extends StoredEvents {
   /** Page size for reading all events. */
@@ -22,7 +20,7 @@ public interface SwarmHistory extends StoredEvents {
    * Returns events after an index, in order.
    *
    * @param index 0 to start with the first event
-   * @param limit most events to return, at least 1
+   * @param limit the maximum number of events, at least 1
    * @return empty if there are no newer events
    */
   List<LoggedEvent> after(long index, int limit);
@@ -35,7 +33,7 @@ public interface SwarmHistory extends StoredEvents {
     return all().filter(event -> event.persistenceId().equals(persistenceId));
   }
 
-  /** Returns events without their numbers and stored types, unless the journal is read. */
+  /** The default omits terms, sequence numbers and stored types, which only the journal has. */
   @Override
   default List<StoredEvent> stored(long index, int limit) {
     return after(index, limit).stream()
@@ -66,7 +64,7 @@ public interface SwarmHistory extends StoredEvents {
     return Pages.stream(() -> after(index, PAGE), last -> after(last.index(), PAGE));
   }
 
-  /** Returns the same history, whose reads end with an ApiException once the client has left. */
+  /** Wraps this history so that reads throw an ApiException once the client disconnects. */
   default SwarmHistory readFor(ApiRequest request) {
     SwarmHistory all = this;
     return new SwarmHistory() {
@@ -99,7 +97,6 @@ public interface SwarmHistory extends StoredEvents {
     };
   }
 
-  /** Reads from the journal. */
   static SwarmHistory of(EventHistory eventHistory) {
     return new SwarmHistory() {
       @Override

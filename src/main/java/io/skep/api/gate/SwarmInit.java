@@ -35,7 +35,6 @@ public record SwarmInit(
     int subnetSize,
     InterfaceNames interfaces,
     @Nullable SwarmIdentity identity) {
-  /** Copies the list. */
   public SwarmInit {
     addressPools = Immutable.list(addressPools);
   }

@@ -24,7 +24,6 @@ public record SwarmJoin(
     String availability,
     @Nullable String dataPathHost,
     InterfaceNames interfaces) {
-  /** Copies the list. */
   public SwarmJoin {
     managers = List.copyOf(managers);
   }

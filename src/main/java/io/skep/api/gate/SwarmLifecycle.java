@@ -15,7 +15,6 @@ public interface SwarmLifecycle {
   /** Completes once the daemon has found out after its start whether it is in a swarm. */
   CompletionStage<?> settled();
 
-  /** The state of this node. */
   LocalNodeState state();
 
   /** The swarm, if this node is one of its managers and is {@link LocalNodeState#ACTIVE}. */
@@ -27,7 +26,6 @@ public interface SwarmLifecycle {
    */
   void listen(Consumer<ActiveSwarm> newcomers);
 
-  /** Removes a listener. */
   void unlisten(Consumer<ActiveSwarm> newcomers);
 
   /** Connects containers to the swarm's networks; empty outside a swarm. */
@@ -35,7 +33,10 @@ public interface SwarmLifecycle {
     return Optional.empty();
   }
 
-  /** The format of the release whose defaults this node's swarm has; the newest outside of one. */
+  /**
+   * The storage format number of the release whose default behaviours this node's swarm uses; the
+   * newest outside a swarm.
+   */
   default int defaults() {
     return Default.NEWEST;
   }
@@ -43,7 +44,7 @@ public interface SwarmLifecycle {
   /** The status of this node, and the managers that it knows. */
   LocalNodeStatus localStatus();
 
-  /** Whether the node is closed for a moment, to open with another role or address. */
+  /** Whether the node is briefly closed in order to reopen with another role or address. */
   default boolean isReopening() {
     return false;
   }
@@ -86,8 +87,8 @@ public interface SwarmLifecycle {
   CompletionStage<Void> join(SwarmJoin request, Meta meta);
 
   /**
-   * Whether this node is in a swarm with a certificate that is not valid. {@link #join} then gets
-   * it a new one, and it remains the same node.
+   * Whether this node is in a swarm but has no valid certificate. {@link #join} then obtains a new
+   * certificate, and the node keeps its identity.
    */
   default boolean mayRejoin() {
     return false;
@@ -95,8 +96,8 @@ public interface SwarmLifecycle {
 
   /**
    * Changes this node's addresses; completes when it listens there. The managers are notified as
-   * soon as one is reachable. Fails with {@link ApiException}, also if this host is a copy of a
-   * node that is alive.
+   * soon as one is reachable. Fails with {@link ApiException}, also if this host is a clone of a
+   * node that is still running.
    */
   default CompletionStage<Void> move(NodeMove request, Meta meta) {
     return CompletableFuture.failedFuture(new ApiException(503, LocalNodeStatus.OUTSIDE_WORDS));

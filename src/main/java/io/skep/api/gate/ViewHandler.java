@@ -12,9 +12,9 @@ public interface ViewHandler {
   /**
    * Handles a request, like {@link io.skep.api.http.Handler}.
    *
-   * @param view returns the view of the moment that the client asks about. A handler calls it once,
-   *     so that its response is of one moment, and after it has checked the request. Throws {@link
-   *     io.skep.api.http.ApiException} 503 if this node is not a manager
+   * @param view supplies the swarm state at the requested moment, or throws {@link
+   *     io.skep.api.http.ApiException} 503 if this node is not a manager. Call it after validating
+   *     the request, and only once, so that the response reflects a single state.
    */
   CompletionStage<ApiResponse> handle(ApiRequest request, Supplier<SwarmView> view);
 }

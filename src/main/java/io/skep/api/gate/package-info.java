@@ -1,6 +1,6 @@
 /**
- * What routes need from the swarm, and the gate that admits a request only where it can be
- * answered.
+ * The daemon's services that routes use, and the gate that sends each request to a node that can
+ * answer it.
  */
 @NullMarked
 package io.skep.api.gate;

@@ -20,12 +20,12 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
- * What the client of a health check may learn about services and volumes.
+ * Filters the details of a health check down to what the client has the right to read.
  *
  * @param view empty unless this node is a manager
  */
 public record ClientSight(Supplier<Optional<SwarmView>> view, Function<Principal, Rights> rights) {
-  /** The parts of the health check whose words may name any service. */
+  /** The health components whose messages may contain the name of any service. */
   private static final Set<String> NAMING = Set.of("duties", "limits");
 
   SortedMap<String, HealthVerdict> troubled(ApiRequest request) {
@@ -34,7 +34,7 @@ public record ClientSight(Supplier<Optional<SwarmView>> view, Function<Principal
         .orElseGet(TreeMap::new);
   }
 
-  /** They are no fault of this node, so they leave its status ok. */
+  /** Returns problems of readable volumes; only warnings, since this node is not at fault. */
   List<String> volumeWarnings(ApiRequest request) {
     Rights own = rights.apply(request.principal());
     return view.get()
@@ -48,7 +48,10 @@ public record ClientSight(Supplier<Optional<SwarmView>> view, Function<Principal
         .orElse(List.of());
   }
 
-  /** Without a leader, nobody counts the managers that are reachable, so all are named. */
+  /**
+   * Returns a warning if the quorum is at risk and the client may read nodes. Without a leader,
+   * reachability is unknown, so the warning lists all managers.
+   */
   Optional<String> quorumWarning(ApiRequest request, boolean hasLeader) {
     return view.get()
         .filter(_ -> rights.apply(request.principal()).allow(new Action(Verb.READ, Kind.NODE)))
@@ -63,7 +66,7 @@ public record ClientSight(Supplier<Optional<SwarmView>> view, Function<Principal
     return rights.apply(request.principal()).allow(new Action(Verb.READ, Kind.CONTAINER));
   }
 
-  /** Returns the words of a part or check, or a substitute if they may name a hidden service. */
+  /** Returns a component's message, or a generic one if it may name a hidden service. */
   String shown(ApiRequest request, String part, String words) {
     return !NAMING.contains(part) || words.equals(Health.OK) || seesAllServices(request)
         ? words

@@ -31,9 +31,9 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /**
- * {@code GET /skep/v1/doctor}.
+ * {@code GET /skep/v1/doctor}: runs the diagnostic checks of this node for {@code skep doctor}.
  *
- * @param settings those that differ from the defaults
+ * @param settings supplies the daemon settings that differ from the defaults
  */
 public record DoctorRoute(
     Doctor doctor,
@@ -44,13 +44,11 @@ public record DoctorRoute(
     SocketChecks sockets,
     Supplier<Map<String, String>> settings,
     ClientSight sight) {
-  /** How many services are named. */
   private static final int NAMED = 10;
 
   private record Report(
       String version, boolean manager, Map<String, String> settings, List<Check> checks) {}
 
-  /** Adds the route to the table. */
   public void addTo(Router.Builder routes) {
     routes.get(
         "/skep/v1/doctor",
@@ -85,7 +83,7 @@ public record DoctorRoute(
     }
   }
 
-  /** A service's fault is none of this node, so it is a warning. */
+  /** Reports unhealthy services, only as warnings because this node is not at fault. */
   private static List<Check> services(SortedMap<String, HealthVerdict> troubled) {
     return troubled.entrySet().stream()
         .sorted(Comparator.comparing(each -> each.getValue().state()))
@@ -101,7 +99,7 @@ public record DoctorRoute(
         .toList();
   }
 
-  /** Returns none if the engine does not answer, which has a check of its own. */
+  /** Returns an empty list if the engine does not respond, which a separate check reports. */
   private List<SocketChecks.Container> running() {
     try {
       return Json.tree(
@@ -121,7 +119,7 @@ public record DoctorRoute(
   private static SocketChecks.Container container(JsonNode listed) {
     Map<String, String> labels = new HashMap<>();
     listed.path("Labels").forEachEntry((key, value) -> labels.put(key, value.asText()));
-    // The other names are those of links, such as /web/db.
+    // Names with an inner slash, such as /web/db, are aliases from container links.
     String name =
         listed
             .path("Names")

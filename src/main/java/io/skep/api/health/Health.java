@@ -27,7 +27,6 @@ import java.util.function.Supplier;
  * sends real requests to them, because a dead engine or a lost majority shows only when it is used.
  */
 public final class Health {
-  /** The status of a healthy component. */
   public static final String OK = ComponentHealth.OK;
 
   /** Longer than requests wait for a leader, so that their error message arrives in time. */
@@ -123,8 +122,8 @@ public final class Health {
   }
 
   /**
-   * Checks that there is a leader that a majority follows. A manager cannot know this alone, as it
-   * may have been replaced without noticing.
+   * Checks that there is a leader with a majority. Needs a round trip, because a leader may have
+   * been replaced without noticing.
    */
   private CompletableFuture<String> leader(ActiveSwarm swarm) {
     return inTime(
@@ -151,9 +150,7 @@ public final class Health {
     return WAITS + lifecycle.joinObstacle().map(why -> " The last try: " + why).orElse("");
   }
 
-  /**
-   * Checks whether the other managers consider this node to be down, which it cannot notice itself.
-   */
+  /** Checks whether the other managers consider this node down, which it cannot notice locally. */
   private String seen() {
     Optional<NodeId> self = lifecycle.node();
     return lifecycle

@@ -18,7 +18,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
-/** {@code GET /skep/v1/health} and {@code GET /skep/v1/metrics}. */
+/** Serves {@code health}, {@code metrics} and {@code openapi.json} under {@code /skep/v1/}. */
 public final class HealthRoutes {
   private final Health health;
   private final Metrics metrics;
@@ -27,10 +27,10 @@ public final class HealthRoutes {
   private final Supplier<List<String>> warnings;
 
   /**
-   * Serves the health and the metrics of this daemon.
+   * Creates the routes.
    *
-   * @param warnings what an operator should know, although the node works; they leave the status ok
-   * @param duties of the leader; none on other nodes
+   * @param warnings messages for the operator that leave the status "ok"
+   * @param duties the status of the leader's control loops; empty on other nodes
    */
   public HealthRoutes(
       Health health,
@@ -45,7 +45,6 @@ public final class HealthRoutes {
     this.metrics = metrics;
   }
 
-  /** Adds the routes to the table. */
   public Router.Builder addTo(Router.Builder routes) {
     return routes
         .get("/skep/v1/health", this::health)

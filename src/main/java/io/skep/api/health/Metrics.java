@@ -70,7 +70,6 @@ public final class Metrics {
           .classicUpperBounds(SECONDS)
           .register(registry);
 
-  /** Registers all metrics. */
   public Metrics(MetricsSource measured) {
     this.measured = measured;
     this.taskMetrics = new TaskMetrics(registry, measured);
@@ -326,12 +325,12 @@ public final class Metrics {
         .register(registry);
   }
 
-  /** Records how long it took until a write to the journal was durable, in nanoseconds. */
+  /** Records how long it took until a write to the journal was durable. */
   public void wrote(long nanos) {
     writes.observe(seconds(nanos));
   }
 
-  /** Records how long tasks took to be placed and started; for the events of the own term. */
+  /** Records task scheduling and start times from events that this manager wrote as the leader. */
   public void decided(SwarmView view, List<LoggedEvent> events) {
     events.forEach(event -> taskMetrics.observe(view, event));
   }
@@ -372,7 +371,7 @@ public final class Metrics {
     return why instanceof ApiException refusal ? refusal.status() : 500;
   }
 
-  /** Reads all metrics. The first call registers those of the JVM, which have to start JMX. */
+  /** Reads all metrics. JVM metrics are registered on first use, because they start JMX. */
   public MetricSnapshots scrape() {
     synchronized (registry) {
       JvmMetrics.builder().register(registry);

@@ -15,7 +15,7 @@ public interface MetricsSource {
   /** The values of a manager; empty if this node is not a manager. */
   Optional<Managing> managing();
 
-  /** The expiry times of this node's certificates, by their purpose; empty outside a swarm. */
+  /** The expiry times of this node's certificates, by purpose; empty outside a swarm. */
   Map<String, Instant> certificates();
 
   /** How many network settings of this host were corrected since the start. */
@@ -39,7 +39,8 @@ public interface MetricsSource {
    * @param majority whether there is a leader with a majority, as far as this manager knows
    * @param ahead how far each node's clock is ahead of the leader's, by node name; empty if another
    *     manager leads
-   * @param replay the results of the comparison of the view with the log
+   * @param replay the results of the background check that replaying the log yields the view
+   * @param outlook the size and growth of the log on disk
    */
   record Managing(
       SwarmView view,
@@ -50,7 +51,6 @@ public interface MetricsSource {
       Map<String, Duration> ahead,
       ReplayCheck.Status replay,
       DiskOutlook outlook) {
-    /** Copies the list and the map. */
     public Managing {
       managers = List.copyOf(managers);
       ahead = Map.copyOf(ahead);

@@ -93,6 +93,7 @@ final class TaskMetrics {
           logged,
           task ->
               logged.recorded().meta().time().equals(task.runningAt())
+                  // Count only the first RUNNING report: a start of Instant.MAX is skipped.
                   ? Objects.requireNonNullElse(task.notBefore(), task.createdAt())
                   : Instant.MAX);
     }

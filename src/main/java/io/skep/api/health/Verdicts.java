@@ -21,11 +21,10 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Function;
 
-/** Verdicts as clients get them. */
+/** Finds unhealthy services and nodes, and renders health verdicts (state and reason) as JSON. */
 public final class Verdicts {
   private Verdicts() {}
 
-  /** Returns the JSON of a verdict. */
   public static ObjectNode json(HealthVerdict verdict) {
     ObjectNode json =
         Json.object()
@@ -54,7 +53,7 @@ public final class Verdicts {
     return troubled;
   }
 
-  /** Returns the nodes that are failing or degraded and that these rights show, by name. */
+  /** Returns the failing or degraded nodes by name; empty without the right to read nodes. */
   static List<Map.Entry<String, HealthVerdict>> troubledNodes(SwarmView view, Rights rights) {
     Function<NodeId, String> names = new DisplayNames(view).nodes();
     return !rights.allow(new Action(Verb.READ, Kind.NODE))

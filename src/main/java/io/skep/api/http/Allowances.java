@@ -10,17 +10,18 @@ import java.util.Optional;
 import java.util.function.LongSupplier;
 
 /**
- * Counts what the clients of one server use: connections, streams, writes and memory. A client is a
- * user of a unix socket, or an address. Nothing waits for room; it is refused. Thread-safe.
+ * Enforces the limits on what the clients of one server use: connections, streams, writes per
+ * second and memory. A client is a user of a unix socket, or an address. A request over a limit is
+ * refused, never queued. Thread-safe.
  */
 final class Allowances {
-  /** How many connections beyond a limit are told why they are refused; further ones are closed. */
+  /** This many connections over a limit get an error response; further ones are just closed. */
   static final int TOLD = 256;
 
   static final int TOO_MANY = 429;
   private static final long SECOND = 1_000_000_000;
 
-  /** The memory that a request or stream may always use, so that large ones lock nobody out. */
+  /** Uncounted memory per request or stream, so that large ones cannot block small ones. */
   private static final long FREE = 64 << 10;
 
   private static final class Client {
@@ -35,20 +36,19 @@ final class Allowances {
   private final LongSupplier nanos;
   private final Map<Principal, Client> clients = new HashMap<>();
 
-  /** By whether they are local, so that other hosts cannot lock out the users of this one. */
+  /** Counts, keyed by "is local", so that remote clients cannot lock out this host's users. */
   private final Map<Boolean, Integer> connections = new HashMap<>();
 
   private long memory;
   private long sweptAt;
 
-  /** Creates it with a monotonic clock in nanoseconds. */
   Allowances(Limits limits, LongSupplier nanos) {
     this.limits = limits;
     this.nanos = nanos;
     this.sweptAt = nanos.getAsLong();
   }
 
-  /** Counts a connection until the result is closed, even one that is above a limit. */
+  /** Counts a connection until the result is closed, even if it is over a limit. */
   synchronized Connection connect(Principal principal, boolean local) {
     Client client = clients.computeIfAbsent(principal, first -> new Client());
     int own = ++client.connections;
@@ -61,7 +61,7 @@ final class Allowances {
             .or(() -> limits.check(Limit.CONNECTIONS, "connections", all)));
   }
 
-  /** Forgets clients without connections, but not while their writes of this second count. */
+  /** Drops clients that have no connections and no writes in the current one-second window. */
   private void sweep() {
     long now = nanos.getAsLong();
     if (now - sweptAt >= SECOND) {
@@ -80,7 +80,7 @@ final class Allowances {
     }
   }
 
-  /** What one connection may use. Its methods throw {@link ApiException} 429 at a limit. */
+  /** The quota of one connection. Its methods throw {@link ApiException} 429 at a limit. */
   final class Connection implements AutoCloseable {
 
     private final Client client;
@@ -94,7 +94,7 @@ final class Allowances {
       this.excess = excess;
     }
 
-    /** The limit that this connection is above, if any. */
+    /** The limit that this connection exceeds, if any. */
     Optional<Exceeded> excess() {
       return excess;
     }
@@ -103,7 +103,7 @@ final class Allowances {
       require(excess);
     }
 
-    /** Counts a request that may change something. */
+    /** Counts a mutating request against the client's writes per second. */
     void write() {
       long writes;
       synchronized (Allowances.this) {
@@ -117,7 +117,7 @@ final class Allowances {
       require(limits.check(Limit.CLIENT_WRITES, "writes of this client in one second", writes));
     }
 
-    /** Begins to count the memory of a request and its response. */
+    /** Starts counting the memory of a request and its response. */
     Use request() {
       return new Use(client, 0);
     }
@@ -141,7 +141,7 @@ final class Allowances {
     }
   }
 
-  /** The memory of one request or stream. Closing it gives everything back, once. */
+  /** The memory reserved by one request or stream. Closing releases all of it and is idempotent. */
   final class Use implements AutoCloseable {
     private final Client client;
     private final int streams;
@@ -154,8 +154,9 @@ final class Allowances {
     }
 
     /**
-     * Takes more memory. One client gets half of what there is. A request that is alone gets all
-     * that it needs, as the other limits have allowed it.
+     * Reserves more memory. One client may use half of the total limit. If no other request uses
+     * counted memory, the reservation always succeeds, because the size limits have already allowed
+     * it.
      *
      * @throws ApiException 429 if there is not enough
      */
@@ -178,7 +179,6 @@ final class Allowances {
       }
     }
 
-    /** Gives back memory that was taken. */
     void give(long less) {
       synchronized (Allowances.this) {
         change(-less);

@@ -11,10 +11,9 @@ import java.util.List;
 import java.util.Locale;
 import org.apache.pekko.http.javadsl.model.StatusCodes;
 
-/** Encodes the head of a response, with the headers that every response of a Docker Engine has. */
+/** Encodes a response's status line and headers, including those a Docker Engine always sends. */
 final class AnswerHead {
 
-  /** Headers that are part of every response. */
   static final List<Headers.Header> ALWAYS =
       List.of(
           new Headers.Header("Api-Version", ApiVersion.MAXIMUM.toString()),
@@ -33,7 +32,6 @@ final class AnswerHead {
    *
    * @param framing the header that determines the length of the body; without it, the body ends
    *     when the connection is closed
-   * @param keep whether the connection stays open for another request
    */
   static byte[] bytes(ApiResponse answer, List<Headers.Header> framing, boolean keep) {
     List<Headers.Header> headers = new ArrayList<>(ALWAYS);

@@ -28,20 +28,18 @@ public final class ApiException extends RuntimeException {
     this.status = status;
   }
 
-  /** The HTTP status. */
   public int status() {
     return status;
   }
 
-  /** The message for the client. */
   public String words() {
     String words = getMessage();
     return words == null ? "" : words;
   }
 
   /**
-   * Blocks until the stage completes. A failure is thrown as itself if it is an error response,
-   * else as status 503.
+   * Blocks until the stage completes. If it fails with an ApiException, that is rethrown; any other
+   * failure is thrown with status 503.
    */
   public static <T extends @Nullable Object> T await(CompletionStage<T> stage) {
     try {

@@ -5,13 +5,14 @@ import java.security.cert.X509Certificate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The other end of a connection.
+ * The client at the other end of an API connection.
  *
- * @param principal the user of a unix socket, else the address
- * @param local whether it came by a socket that only this host's users of Docker can reach; else it
- *     has to prove who it is
- * @param certificate the one that it has proved to own, if any
- * @param container whether it came by the socket of a container, which acts as the principal
+ * @param principal the user of a unix socket, otherwise the client's address
+ * @param local whether the client connected through a socket that only this host's Docker users can
+ *     reach; other clients must authenticate
+ * @param certificate the client's TLS certificate, if any
+ * @param container whether the client is a container that connected through its own API socket and
+ *     acts as the principal
  * @param credential the fingerprint of the token or certificate with which that container was
  *     created; empty if there was none
  */
@@ -21,12 +22,12 @@ public record ApiPeer(
     @Nullable X509Certificate certificate,
     boolean container,
     String credential) {
-  /** A client that acts for itself. */
+  /** Creates a peer that is not a container. */
   public ApiPeer(Principal principal, boolean local, @Nullable X509Certificate certificate) {
     this(principal, local, certificate, false, "");
   }
 
-  /** Returns the client at the socket of a container. */
+  /** Returns the peer for a container's own API socket. */
   public static ApiPeer container(Principal principal, String credential) {
     return new ApiPeer(principal, true, null, true, credential);
   }

@@ -22,15 +22,13 @@ import org.jspecify.annotations.Nullable;
  * @param receivedAt when the request had been read
  * @param version the API version of the response, {@link ApiVersion#MAXIMUM} if the path has none
  * @param versioned whether the path has a version
- * @param method in capitals
+ * @param method in upper case
  * @param path without the version, percent-encoded as sent
  * @param variables the parts of the path that the route's pattern names, decoded
  * @param rawQuery as sent, without the question mark
- * @param query decoded
- * @param headers as sent
- * @param body the whole body, limited in size; empty if there is none
- * @param clientLeft tells whether nobody waits for the response any more; long work asks it
- * @param shown what a list or the swarm's description may show; all, unless the client is limited
+ * @param body the complete body, limited in size; empty if there is none
+ * @param clientLeft whether the client has disconnected; long-running handlers poll it
+ * @param shown the rights that decide which objects the response may include
  * @param attachment null if the access filter has attached nothing, or ran on another manager
  */
 public record ApiRequest(
@@ -52,7 +50,7 @@ public record ApiRequest(
   /** Work that the access filter has done, and that a handler in the same daemon can reuse. */
   public interface Attachment {}
 
-  /** A request whose sender waits for the response. */
+  /** Creates a request with full read rights whose client never disconnects. */
   public ApiRequest(
       String id,
       Principal principal,
@@ -88,12 +86,10 @@ public record ApiRequest(
     variables = Map.copyOf(variables);
   }
 
-  /** Returns the same request with another id. */
   public ApiRequest withId(String other) {
     return with(other, rawQuery, body, shown);
   }
 
-  /** Returns the same request with another body. */
   public ApiRequest withBody(ByteString other) {
     return with(id, rawQuery, other, shown);
   }
@@ -127,7 +123,7 @@ public record ApiRequest(
         attachment);
   }
 
-  /** Ends long work with an {@link ApiException} if the client has left. */
+  /** Throws {@link ApiException} if the client has disconnected, to abort long-running work. */
   public void requireClient() {
     if (clientLeft.getAsBoolean()) {
       throw new ApiException(400, "the client has closed its side of the connection");
@@ -174,17 +170,16 @@ public record ApiRequest(
     return Filters.parse(query.text("filters"), statusWhenBad);
   }
 
-  /** Whether the client only asks what the request would do. */
   public boolean isDryRun() {
     return query().flag("dryRun");
   }
 
-  /** Whether the response must leave something out. Only this manager knows what. */
+  /** Whether the client's read rights are restricted. Only this manager knows those rights. */
   public boolean isLimited() {
     return !shown.equals(Rights.ALL);
   }
 
-  /** Whether a list may show an object with these labels. */
+  /** Whether the client may read an object with these labels. */
   public boolean shows(Kind kind, @Nullable Map<String, String> labels) {
     return !isLimited()
         || shown.allow(new Action(Verb.READ, kind, labels == null ? Map.of() : labels));

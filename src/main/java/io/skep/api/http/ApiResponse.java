@@ -10,12 +10,10 @@ import org.apache.pekko.stream.javadsl.Source;
 import org.apache.pekko.util.ByteString;
 
 /**
- * The response to a request.
+ * The response to an API request.
  *
- * @param status the HTTP status
  * @param contentType value of the {@code Content-Type} header; if empty, the header is left out
  * @param headers additional headers, besides those that every response has
- * @param body the response body
  */
 public record ApiResponse(
     int status, Optional<String> contentType, List<Headers.Header> headers, Body body) {
@@ -26,14 +24,13 @@ public record ApiResponse(
     headers = List.copyOf(headers);
   }
 
-  /** The body of a response. */
   public sealed interface Body {}
 
-  /** A body that is complete. */
+  /** A body that is fully in memory. */
   public record Whole(ByteString bytes) implements Body {}
 
   /**
-   * A streaming body; each element is flushed to the client at once.
+   * A streaming body; each element is flushed to the client immediately.
    *
    * <p>The stream is cancelled when the client disconnects. If the stream fails, the connection is
    * cut, so that the client notices that the response is incomplete.
@@ -65,7 +62,6 @@ public record ApiResponse(
         new Whole(ByteString.fromArray(text.getBytes(StandardCharsets.UTF_8))));
   }
 
-  /** A response with a streaming body. */
   public static ApiResponse stream(
       int status, Optional<String> contentType, Source<ByteString, ?> bytes) {
     return new ApiResponse(status, contentType, List.of(), new Streamed(bytes));

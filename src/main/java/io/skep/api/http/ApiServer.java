@@ -26,7 +26,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The HTTP server on its unix sockets and TCP ports.
+ * The HTTP server of the Docker API, on unix sockets and TCP ports.
  *
  * <p>Each connection has its own virtual thread. Requests that match a route are handled here, all
  * others are passed to the engine.
@@ -37,10 +37,10 @@ public final class ApiServer implements AutoCloseable {
 
   private static final int GRACE_SECONDS = 2;
 
-  /** How long a client may keep a connection without proving who it is. */
+  /** How long a client may keep a connection open without authenticating. */
   private static final int ANONYMOUS_SECONDS = 30;
 
-  /** How long a connection above a limit may take to send the request that is refused. */
+  /** How long a connection over a limit stays open to send a request and get the refusal. */
   private static final int REFUSED_SECONDS = 5;
 
   private final RequestFilter filter;
@@ -103,12 +103,12 @@ public final class ApiServer implements AutoCloseable {
     return server;
   }
 
-  /** The addresses it listens on, with the ports that the system chose. */
+  /** The listen addresses, with the ports that the system chose. */
   public List<ListenAddress> addresses() {
     return listeners.stream().map(Listener::address).toList();
   }
 
-  /** Also serves a unix socket whose file belongs to another process, and stays as it is. */
+  /** Also serves a unix socket whose file belongs to another process and is never removed. */
   public void adopt(ServerSocketChannel channel, Path path, Closeable closing) {
     Listener listener = new Listener(channel, new ListenAddress.Unix(path), closing);
     adopted.add(listener);
@@ -116,11 +116,11 @@ public final class ApiServer implements AutoCloseable {
   }
 
   /**
-   * Opens a port whose clients have to prove who they are.
+   * Opens a port whose clients must authenticate.
    *
-   * @param tls gives the context for each connection, or none to refuse it; null for a port without
-   *     TLS, which must be on loopback
-   * @return its address
+   * @param tls supplies the context for each connection, or empty to refuse the connection; null
+   *     for a port without TLS, which must be on loopback
+   * @return the bound address
    * @throws IOException if the address cannot be bound
    */
   public ListenAddress addGuardedPort(
@@ -185,7 +185,7 @@ public final class ApiServer implements AutoCloseable {
                 new ClientConnection(accepted.duplex(), peer, filter, service, engine, allowance)));
   }
 
-  /** Serves a connection. One above a limit lasts only until its first request is refused. */
+  /** Serves a connection within the client's quota. One over a limit is closed after a refusal. */
   private void counted(
       Listener.Accepted accepted, boolean local, Consumer<Allowances.Connection> serve) {
     try (Allowances.Connection allowance = allowances.connect(accepted.principal(), local)) {
@@ -234,9 +234,9 @@ public final class ApiServer implements AutoCloseable {
   }
 
   /**
-   * Gives the unix sockets to a group, if there is one of this name; else they stay docker's.
+   * Sets the group of the unix sockets. If no such group exists, they keep the docker group.
    *
-   * @throws IOException if this process may not do that
+   * @throws IOException if this process may not change the group
    */
   public void giveSocketsTo(String group) throws IOException {
     for (ListenAddress address : addresses()) {

@@ -11,10 +11,10 @@ import org.apache.pekko.util.ByteString;
 
 /**
  * Serves Skep's own routes. Each request is read, handled and answered on its connection's thread,
- * which blocks meanwhile.
+ * which blocks until the response is ready.
  *
  * <p>Pekko streams are used only for streaming responses. Starting one for each request, as a Pekko
- * HTTP server does, took a third of the processor time of a write.
+ * HTTP server does, took a third of the CPU time of a write.
  */
 final class ApiService {
 
@@ -26,7 +26,6 @@ final class ApiService {
     this.handling = new RequestHandling(router, system, oldest);
   }
 
-  /** The limits of this daemon. */
   Limits limits() {
     return handling.limits();
   }

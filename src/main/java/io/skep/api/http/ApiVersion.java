@@ -40,12 +40,10 @@ public record ApiVersion(int major, int minor) implements Comparable<ApiVersion>
     return compareTo(new ApiVersion(otherMajor, otherMinor)) >= 0;
   }
 
-  /** The older of the two. */
   public ApiVersion lowerOf(ApiVersion other) {
     return compareTo(other) <= 0 ? this : other;
   }
 
-  /** The newer of the two. */
   public ApiVersion higherOf(ApiVersion other) {
     return compareTo(other) >= 0 ? this : other;
   }

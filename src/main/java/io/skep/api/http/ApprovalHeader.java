@@ -10,22 +10,23 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tells the handler of a request, on whichever manager, what the request has to do with an
- * approval. Only the access filter sets the header; it removes that of a client.
+ * The internal header that tells a handler, on any manager, how its request relates to an approval
+ * (another user's consent to a restricted request). Only the access filter sets the header; it
+ * strips one that a client sent.
  */
 public record ApprovalHeader(Use use, Approved approved) {
   public static final String NAME = "X-Skep-Approval";
 
-  /** Tells the handler of a dry run that the real request would be held back. */
+  /** Tells the handler of a dry run that the real request would need an approval. */
   public static final String LACKING = NAME + "-Lacking";
 
-  /** What the request does with the approval. */
+  /** How the request affects the approval. */
   public enum Use {
-    /** It uses the approval up if it changes something. */
+    /** The request consumes the approval if it changes something. */
     ON_SUCCESS,
-    /** It has used the approval up in advance, as the log will not show its effect. */
+    /** The approval was consumed beforehand, because the log will not show the request's effect. */
     IN_ADVANCE,
-    /** It gives, withdraws or rejects the approval. */
+    /** The request grants, withdraws or rejects the approval. */
     DECISION
   }
 
@@ -42,12 +43,12 @@ public record ApprovalHeader(Use use, Approved approved) {
                     new Approved(words[1], URLDecoder.decode(words[2], StandardCharsets.UTF_8))));
   }
 
-  /** Returns the consent under which a request is carried out; null if it needs none. */
+  /** Returns the approval that authorizes the request; null if the request needs none. */
   public static @Nullable Approved consent(Headers headers) {
     return of(headers).filter(it -> it.use != Use.DECISION).map(it -> it.approved).orElse(null);
   }
 
-  /** Adds {@code needsApproval} to the answer of a dry run, if the real request lacks one. */
+  /** Adds {@code needsApproval} to the result of a dry run, if the real request would need one. */
   public static ObjectNode announced(ApiRequest request, ObjectNode plan) {
     return request.isDryRun() && request.headers().value(LACKING).isPresent()
         ? plan.put("needsApproval", true)

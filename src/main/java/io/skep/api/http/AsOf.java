@@ -14,10 +14,10 @@ import java.util.function.Function;
  * all its requests.
  */
 public sealed interface AsOf {
-  /** The header; the response has it too, with the index of the last event that it includes. */
+  /** The request header. In the response it holds the index of the last event included. */
   String HEADER = "X-Skep-As-Of";
 
-  /** The parameter of the query, which counts if both are given. */
+  /** The query parameter, which takes precedence over the header. */
   String PARAMETER = "asOf";
 
   /** Right after the event with this index. */
@@ -27,9 +27,9 @@ public sealed interface AsOf {
   record Time(Instant time) implements AsOf {}
 
   /**
-   * Returns the moment that a request names; empty if it is about the present.
+   * Returns the moment that a request names; empty if it is about the current state.
    *
-   * @throws ApiException 400 if it is neither an index nor a time
+   * @throws ApiException 400 if the value is neither an index nor a time
    */
   static Optional<AsOf> of(Query query, Headers headers) {
     return query
@@ -40,10 +40,11 @@ public sealed interface AsOf {
   }
 
   /**
-   * Parses a moment; a time without a zone is in UTC. A printed second includes its events.
+   * Parses a moment; a time without a zone is in UTC. A time given in whole seconds includes the
+   * events within that second.
    *
-   * @param parameter what the client calls it
-   * @throws ApiException 400 if the text names none
+   * @param parameter the parameter's name, for the error message
+   * @throws ApiException 400 if the text is not a moment
    */
   static AsOf parse(String parameter, String text) {
     return parse(parameter, text, time -> time.reached(Instant.now()));
@@ -60,12 +61,11 @@ public sealed interface AsOf {
     };
   }
 
-  /** The same for the start of a period, which is before the events of a printed second. */
+  /** Parses the start of a period: a time in whole seconds is before the events of that second. */
   static AsOf parseStart(String parameter, String text) {
     return parse(parameter, text, When.Time::before);
   }
 
-  /** Returns the error for a text that names no moment. */
   public static ApiException unreadable(String parameter, String text) {
     return new ApiException(
         400, "%s: '%s' (expected: %s)".formatted(parameter, text, MomentText.EXPECTED));

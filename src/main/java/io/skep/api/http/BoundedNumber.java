@@ -2,11 +2,11 @@ package io.skep.api.http;
 
 import java.util.OptionalLong;
 
-/** Reads a parameter that is a whole number within bounds. */
+/** Reads a query parameter that is a non-negative integer within bounds. */
 public final class BoundedNumber {
   private BoundedNumber() {}
 
-  /** Returns it, if it is given; throws {@link ApiException} 400 if it is anything else. */
+  /** Returns empty if the parameter is absent; throws {@link ApiException} 400 if it is invalid. */
   public static OptionalLong of(Query query, String name, long least, long most) {
     String text = query.text(name);
     if (text.isEmpty()) {

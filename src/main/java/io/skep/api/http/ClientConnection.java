@@ -22,9 +22,9 @@ import org.slf4j.LoggerFactory;
  * A client's connection. Reads its requests and passes each to Skep's own handlers or to the
  * engine.
  *
- * <p>Its thread keeps reading while a response is being sent, so it notices at once when the client
- * disconnects. The connection to the engine is then closed too, so that the engine can stop its
- * work.
+ * <p>Its thread keeps reading while a response is being sent, so it notices immediately when the
+ * client disconnects. The connection to the engine is then closed too, so that the engine can stop
+ * its work.
  */
 final class ClientConnection implements Runnable {
 
@@ -96,7 +96,7 @@ final class ClientConnection implements Runnable {
     finish();
   }
 
-  /** The client has sent its last byte. Whether it still reads shows only at the next write. */
+  /** Handles the end of the client's input. Only a write shows whether it still reads. */
   private void finish() {
     if (current != null && !current.isKept()) {
       current.clientDone();
@@ -145,12 +145,12 @@ final class ClientConnection implements Runnable {
     }
   }
 
-  /** Whether a request has proved who the client is. */
+  /** Whether a request on this connection has authenticated the client. */
   boolean isIdentified() {
     return identified;
   }
 
-  /** Closes the connection if a condition of the request fails while its response goes on. */
+  /** Rechecks the request's authorization during a long response, and disconnects if it fails. */
   private void watch(IncomingRequest request, ResponseInProgress response) {
     if (request.conditions().isEmpty()) {
       return;
@@ -193,7 +193,7 @@ final class ClientConnection implements Runnable {
       case ApiResponse.Whole(ByteString body) -> {
         boolean keep = head.keepsAlive() && head.protocol().equals("HTTP/1.1");
         if (reads || (answer.status() == 200 && request.query().flag("dryRun"))) {
-          // Held for as long as the client does not read. A change that was made is always
+          // Count the body while it is sent. Changes are exempt: their result must always be
           // reported.
           use.take(body.size());
         }
@@ -209,7 +209,7 @@ final class ClientConnection implements Runnable {
   /** Forwards a request and its body to the engine. */
   private void exchange(IncomingRequest request, PassThrough to) throws IOException {
     RequestHead head = request.head();
-    // These may throw, so they come before the connection to the engine.
+    // These may throw, so they run before the connection to the engine is opened.
     RequestHead lowered = to.request(head, request.target());
     var _ = BodyFraming.of(head);
     ProxyExchange.Server server = connect(to);

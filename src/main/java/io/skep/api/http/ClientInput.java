@@ -11,14 +11,14 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The bytes that a client sends. It counts those of a request's head, and notices that the client
- * has left while nobody reads.
+ * Wraps a client's connection to count the memory of request heads against the client's quota, and
+ * to detect a disconnect while a handler runs and nothing else reads.
  */
 final class ClientInput implements Duplex {
-  /** The memory that a parsed head takes for each of its bytes, if its lines are short. */
+  /** The estimated bytes of memory per byte of a parsed request head with short lines. */
   private static final long HEAD_WEIGHT = 16;
 
-  /** Some clients close their side at once and still read. They get answers that take no longer. */
+  /** Some clients half-close and still read, so EOF counts as a disconnect only after this time. */
   private static final long GRACE_NANOS = 1_000_000_000;
 
   private static final int END = -1;
@@ -27,14 +27,14 @@ final class ClientInput implements Duplex {
   private Allowances.@Nullable Use head;
   private int lastRead;
 
-  /** The next byte, or {@link #END}, if a thread reads ahead. */
+  /** The next byte or {@link #END}, while a background thread reads ahead; otherwise null. */
   private @Nullable CompletableFuture<Integer> ahead;
 
   ClientInput(Duplex client) {
     this.client = client;
   }
 
-  /** Reads the head of a request from a reader of this input; its memory is taken meanwhile. */
+  /** Reads a request head via {@code reader}, which wraps this input, reserving its memory. */
   RequestHead readHead(MessageInput reader, Allowances.Use use) throws IOException {
     use.take(lastRead * HEAD_WEIGHT);
     head = use;
@@ -48,7 +48,7 @@ final class ClientInput implements Duplex {
   /**
    * Runs work during which the connection's thread does not read.
    *
-   * @param work gets a test, for any thread, of whether the client has left
+   * @param work receives a thread-safe check for whether the client has disconnected
    */
   ApiResponse watching(Function<BooleanSupplier, ApiResponse> work) {
     Watch watch = new Watch();
@@ -59,7 +59,7 @@ final class ClientInput implements Duplex {
     }
   }
 
-  /** Reads ahead from the first question on, so that requests which never ask cost nothing. */
+  /** Starts reading ahead on the first check, so that requests which never check cost nothing. */
   private final class Watch implements BooleanSupplier {
     private final long begun = System.nanoTime();
     private boolean ended;

@@ -21,7 +21,7 @@ public final class ClientSocket implements AutoCloseable {
             server.serve(new Listener.Accepted(accepted.duplex(), client.principal()), client));
   }
 
-  /** Leaves the file, which the engine may be about to mount. */
+  /** Stops listening but leaves the socket file, because the engine may be about to mount it. */
   @Override
   public void close() {
     listener.stop();

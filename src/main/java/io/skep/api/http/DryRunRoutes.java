@@ -3,7 +3,7 @@ package io.skep.api.http;
 import java.util.List;
 import java.util.Optional;
 
-/** Refuses {@code dryRun=true} for a change that has no dry run, and would be carried out. */
+/** Rejects {@code dryRun=true} on routes without a dry run, which would make the real change. */
 final class DryRunRoutes {
   private static final List<String> PATHS =
       List.of(
@@ -27,7 +27,7 @@ final class DryRunRoutes {
 
   private DryRunRoutes() {}
 
-  /** The error response; empty if the request may go on. */
+  /** Returns the error response; empty if the request may proceed. */
   static Optional<ApiResponse> refusal(String method, RequestTarget target) {
     if (method.equals("GET")
         || method.equals("HEAD")

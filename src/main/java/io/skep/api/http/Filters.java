@@ -36,7 +36,7 @@ public final class Filters {
     return filters;
   }
 
-  /** Returns filters as the value of the parameter, encoded for a query. */
+  /** Returns the URL-encoded value of the {@code filters} parameter. */
   public static String encode(Map<String, List<String>> filters) {
     return UrlText.encode(Json.line(filters).utf8String().strip());
   }
@@ -73,6 +73,7 @@ public final class Filters {
     return values;
   }
 
+  /** Imitates the error of Go's JSON decoder, which a Docker Engine would return. */
   private static ApiException wrongType(JsonNode node, String type, int status) {
     String kind =
         switch (node.getNodeType()) {

@@ -22,7 +22,7 @@ public final class ForwardedApi {
   public static final String REQUEST = "X-Skep-Request";
 
   /**
-   * The header of a request that was sent to an earlier leader without a response: the index of an
+   * The header of a request that was sent to a previous leader without a response: the index of an
    * event from before that attempt.
    */
   public static final String AFTER = "X-Skep-After";
@@ -43,12 +43,11 @@ public final class ForwardedApi {
     return OF_MANAGERS.contains(header);
   }
 
-  /** Serves these routes. */
   public ForwardedApi(Router router, ActorSystem<?> system) {
     this(router, new NotFoundHandler(), system);
   }
 
-  /** Serves these routes, and this engine to managers that open a tunnel. */
+  /** Also serves {@code engine} to managers that open a tunnel; see {@link #serveEngine}. */
   public ForwardedApi(Router router, PassThrough engine, ActorSystem<?> system) {
     this.engine = engine;
     this.noRoutes = new ApiService(system, Router.builder().build(), engine::oldestVersion);
@@ -65,7 +64,7 @@ public final class ForwardedApi {
     return handle(request, principal, () -> false);
   }
 
-  /** The same, but long work ends once the other manager has said that its client has left. */
+  /** Handles a request, and aborts long-running work once {@code clientLeft} is true. */
   public CompletionStage<HttpResponse> handle(
       HttpRequest request, Principal principal, BooleanSupplier clientLeft) {
     return handling.handle(request, principal, clientLeft);

@@ -19,7 +19,7 @@ final class GracefulClose {
 
   private static final Logger LOG = LoggerFactory.getLogger(GracefulClose.class);
 
-  /** How long a client may keep sending after its last response, in milliseconds. */
+  /** How long a client may keep sending after its last response. */
   private static final int LONGEST = 1000;
 
   private GracefulClose() {}

@@ -26,8 +26,8 @@ import org.apache.pekko.util.ByteString;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A request whose head has arrived, with what the {@link RequestFilter} has decided on it. Not
- * thread-safe.
+ * A request whose head has arrived, together with the decisions of the {@link RequestFilter}
+ * (authentication and authorization) about it. Not thread-safe.
  */
 public final class IncomingRequest {
   private final ApiPeer peer;
@@ -48,14 +48,14 @@ public final class IncomingRequest {
   private boolean recorded;
   private @Nullable String sentPath;
 
-  /** Learns how a request has ended, before its client does. */
+  /** Is notified of a request's outcome before the client is. */
   @FunctionalInterface
   public interface Outcome {
     /**
-     * Is called once, on any thread.
+     * Called once, on any thread.
      *
      * @param status 0 if there was no response
-     * @param body empty if it is streamed or passed on from an engine
+     * @param body empty if it is streamed or proxied from an engine
      */
     void ended(int status, ByteString body);
   }
@@ -95,7 +95,7 @@ public final class IncomingRequest {
   public ByteString body() throws IOException {
     if (body == null) {
       body = reader.read(head, input, client);
-      // A client can take as long as it likes to send it.
+      // Authorization may have ended while a slow client was sending the body.
       if (!conditions.stream().allMatch(BooleanSupplier::getAsBoolean)) {
         throw new ApiException(
             403, "authorization denied: it has ended while the request was sent");
@@ -104,12 +104,12 @@ public final class IncomingRequest {
     return body;
   }
 
-  /** Returns the body as JSON; throws {@link ApiException} if it is none. */
+  /** Parses the body as JSON; throws {@link ApiException} if it is not JSON. */
   public JsonNode json() throws IOException {
     return JsonBody.read(body());
   }
 
-  /** Returns it as a handler would get it now, but without an id and the variables of its path. */
+  /** Returns the request as a handler would get it, but without an id and path variables. */
   public ApiRequest toApiRequest() throws IOException {
     return new ApiRequest(
         "",
@@ -126,18 +126,18 @@ public final class IncomingRequest {
         body());
   }
 
-  /** Replaces the body, which has been read. */
+  /** Replaces the body. The original body must have been read. */
   public void replaceBody(JsonNode other) {
     body = Json.line(other);
   }
 
-  /** Names the client, and drops its credentials so that no engine sees them. */
+  /** Sets the authenticated client, and drops its credentials so that no engine sees them. */
   public void actAs(Principal who) {
     principal = who;
     head = head.withHeaders(head.headers().without("authorization"::equals));
   }
 
-  /** Replaces a segment of the path, counted from 0, by an id. */
+  /** Replaces a segment of the path, counted from 0, with the id that it resolves to. */
   public void pin(int segment, String id) {
     sentPath = sentPath();
     String[] parts = target.path().split("/", -1);
@@ -148,7 +148,7 @@ public final class IncomingRequest {
     head = head.withTarget(target.toString());
   }
 
-  /** Returns the path with the names that the client has used. */
+  /** Returns the path as the client sent it, before {@link #pin} replaced names with ids. */
   public String sentPath() {
     return sentPath == null ? target.path() : sentPath;
   }
@@ -159,7 +159,7 @@ public final class IncomingRequest {
     head = head.withTarget(target.toString());
   }
 
-  /** Gives a parameter another value, which is encoded already. */
+  /** Sets a query parameter to a value that is already URL-encoded. */
   public void replaceParameter(String name, String encoded) {
     replaceQuery(
         Stream.concat(
@@ -168,7 +168,7 @@ public final class IncomingRequest {
             .collect(Collectors.joining("&")));
   }
 
-  /** Names the request's approval to its handler; null for none, whatever the client has sent. */
+  /** Strips any approval headers that the client sent, and sets this one unless it is null. */
   public void name(@Nullable ApprovalHeader approval) {
     if (approval != null
         || head.headers().value(ApprovalHeader.NAME).isPresent()
@@ -183,22 +183,22 @@ public final class IncomingRequest {
     }
   }
 
-  /** Sets a header for the handler, whatever the client has sent in it. */
+  /** Sets a header for the handler, replacing any that the client sent under this name. */
   public void setHeader(String name, String value) {
     head = head.withHeaders(head.headers().without(name::equalsIgnoreCase).with(name, value));
   }
 
-  /** Has another engine answer than this host's. */
+  /** Routes the request to another engine instead of this host's. */
   public void sendTo(PassThrough other) {
     engine = other;
   }
 
-  /** Answers without a handler. */
+  /** Sets the response, so that no handler runs. */
   public void answerWith(ApiResponse response) {
     answer = response;
   }
 
-  /** Has the handler leave out of its response what these rights do not cover. */
+  /** Makes the handler omit from its response the objects that these rights do not cover. */
   public void showOnly(Rights rights) {
     shown = rights;
   }
@@ -207,19 +207,18 @@ public final class IncomingRequest {
     attachment = forHandler;
   }
 
-  /** Cuts a long response off within seconds when this is no longer true. */
+  /** Cuts off a long response within seconds once the condition is false. */
   public void continueWhile(BooleanSupplier condition) {
     conditions.add(condition);
   }
 
-  /** Adds one who learns the outcome. */
   public void onOutcome(Outcome listener) {
     listeners.add(listener);
   }
 
   /**
-   * Adds one who learns the outcome only at the end of the response. Of a body that is passed on
-   * from an engine it gets the last line, and of a response that breaks off the status 0.
+   * Adds a listener that is notified only at the end of the response. For a proxied response it
+   * gets the last line of the body, and status 0 if the response breaks off.
    */
   public void onWholeAnswer(Outcome listener) {
     patient.add(listener);
@@ -229,7 +228,7 @@ public final class IncomingRequest {
     return !patient.isEmpty();
   }
 
-  /** Notes that the request is in the log already. */
+  /** Records that the request has already been written to the event log. */
   public void markRecorded() {
     recorded = true;
   }
@@ -238,13 +237,13 @@ public final class IncomingRequest {
     return recorded;
   }
 
-  /** Tells the outcome, unless one was told before. Thread-safe. */
+  /** Notifies the listeners that have not been notified yet. Thread-safe. */
   void ended(int status, ByteString answered) {
     tell(listeners, status, answered);
     tell(patient, status, answered);
   }
 
-  /** Tells the status of a response whose body is still to come. Thread-safe. */
+  /** Notifies the {@link #onOutcome} listeners before the body is sent. Thread-safe. */
   void begunWith(int status) {
     tell(listeners, status, ByteString.emptyByteString());
   }
@@ -279,7 +278,7 @@ public final class IncomingRequest {
     return conditions;
   }
 
-  /** Writes this head and the body, which is streamed unless it was read before. */
+  /** Writes the given head and this request's body, which is streamed unless it was read before. */
   void forward(RequestHead lowered, ByteOutput to) throws IOException {
     if (body == null) {
       to.write(lowered.bytes());

@@ -23,7 +23,6 @@ public final class Json {
     }
   }
 
-  /** Returns an empty object. */
   public static ObjectNode object() {
     return PlainJson.MAPPER.createObjectNode();
   }

@@ -5,7 +5,7 @@ import java.io.ByteArrayOutputStream;
 import java.nio.ByteBuffer;
 import org.apache.pekko.util.ByteString;
 
-/** Keeps the last line of what is written to it that is not empty, up to a limit. */
+/** Retains the last non-empty line written to it, truncated to a maximum length. */
 final class LastLine implements ByteOutput {
 
   private static final int LONGEST = 1 << 20;

@@ -11,7 +11,6 @@ import java.nio.file.Path;
 /** An address of an API server or of an engine: {@code unix:///PATH} or {@code tcp://ADDR:PORT}. */
 public sealed interface ListenAddress {
 
-  /** A unix socket. */
   record Unix(Path path) implements ListenAddress {
     @Override
     public SocketAddress socketAddress() {
@@ -37,7 +36,6 @@ public sealed interface ListenAddress {
     }
   }
 
-  /** Converts the address for use with Java's sockets. */
   SocketAddress socketAddress();
 
   /**

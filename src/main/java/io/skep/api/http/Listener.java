@@ -34,14 +34,13 @@ final class Listener implements AutoCloseable {
     this(channel, address, channel);
   }
 
-  /** Takes a channel that is bound already, and what closes it. */
+  /** Wraps a channel that is already bound; {@code closer} is called to close it. */
   Listener(ServerSocketChannel channel, ListenAddress address, Closeable closing) {
     this.closing = closing;
     this.channel = channel;
     this.address = address;
   }
 
-  /** An accepted connection and its client. */
   record Accepted(SocketDuplex duplex, Principal principal) {}
 
   static Listener open(ListenAddress address) throws IOException {
@@ -72,7 +71,7 @@ final class Listener implements AutoCloseable {
     return openToAll(address);
   }
 
-  /** Listens on an address that any client may use. */
+  /** Listens on any address, not only on loopback. */
   static Listener openToAll(ListenAddress.Tcp address) throws IOException {
     ServerSocketChannel channel = ServerSocketChannel.open();
     try {

@@ -28,6 +28,5 @@ public interface PassThrough {
   /** Adapts the head of the engine's response for the client. */
   ResponseHead response(ResponseHead head);
 
-  /** The error response when the engine cannot be reached. */
   ApiException unreachable(Throwable cause);
 }

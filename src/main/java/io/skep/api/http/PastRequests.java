@@ -6,11 +6,11 @@ import java.util.Set;
 import java.util.stream.Stream;
 
 /**
- * Refuses requests that name a moment, see {@link AsOf}, but cannot be answered for the past.
- * Otherwise clients would take the present for it, or change the swarm by mistake.
+ * Rejects requests for a past moment ({@link AsOf}) on routes that do not support one. Otherwise a
+ * client would mistake current data for past data, or change the swarm by accident.
  */
 final class PastRequests {
-  /** What the docker command asks before anything else; answered for the present. */
+  /** The docker CLI calls these before any command, so they are answered from the current state. */
   private static final Set<String> PRESENT = Set.of("/_ping", "/version", "/info");
 
   private static final List<RoutePattern> KNOWN =
@@ -44,7 +44,6 @@ final class PastRequests {
 
   private PastRequests() {}
 
-  /** Throws {@link ApiException} 400 with the reason if the request must be refused. */
   static void check(String method, RequestTarget target, Headers headers) {
     String path = target.path();
     if (PRESENT.contains(path) || AsOf.of(Query.parse(target.rawQuery()), headers).isEmpty()) {

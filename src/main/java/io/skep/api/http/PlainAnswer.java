@@ -3,7 +3,7 @@ package io.skep.api.http;
 import java.nio.charset.StandardCharsets;
 import org.apache.pekko.util.ByteString;
 
-/** Writes responses that do not come from a handler. They are the last on their connection. */
+/** Encodes an error response that does not come from a handler and that closes the connection. */
 final class PlainAnswer {
 
   private PlainAnswer() {}

@@ -26,15 +26,11 @@ final class ProxyExchange implements ResponseInProgress, Runnable {
 
   private static final Logger LOG = LoggerFactory.getLogger(ProxyExchange.class);
 
-  /**
-   * How long to wait for the rest of a request's body after the response has ended, in
-   * milliseconds.
-   */
+  /** How long to wait for the rest of a request's body after the response has ended. */
   private static final int GRACE_FOR_THE_BODY = 1000;
 
   /**
-   * The connection to the server, its parsed input, and the changes to make to the heads of its
-   * responses.
+   * The connection to the engine, its parsed input, and the function that adapts response heads.
    */
   record Server(Duplex duplex, MessageInput input, UnaryOperator<ResponseHead> change) {}
 
@@ -51,7 +47,7 @@ final class ProxyExchange implements ResponseInProgress, Runnable {
    * Creates an exchange that is not started yet.
    *
    * @param readerDone completes when the thread that reads from the client has ended
-   * @param outcome is told the status before the client is, and how the response has ended
+   * @param outcome is notified of the status before the client is, and of how the response ended
    */
   ProxyExchange(
       RequestHead request,
@@ -124,10 +120,7 @@ final class ProxyExchange implements ResponseInProgress, Runnable {
     }
   }
 
-  /**
-   * The head of the response, or null if the server closed the connection and the client got an
-   * error response.
-   */
+  /** Reads the response head. If that fails, sends the client a 502 and returns null. */
   private @Nullable ResponseHead firstHead() throws IOException {
     try {
       return server.input().readResponse();
@@ -170,8 +163,8 @@ final class ProxyExchange implements ResponseInProgress, Runnable {
   }
 
   /**
-   * A response may end before its request does. The connection cannot be reused then, as the rest
-   * of the request is still to come.
+   * Waits briefly for the request to be sent in full. If a response ends before its request does,
+   * the connection cannot be reused, because the rest of the request is still to come.
    */
   private boolean requestIsSent() {
     try {

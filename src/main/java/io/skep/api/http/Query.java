@@ -18,7 +18,6 @@ import java.util.Set;
  */
 public record Query(Map<String, List<String>> values) {
 
-  /** A query without parameters. */
   public static final Query NONE = new Query(Map.of());
 
   private static final Set<String> FALSE = Set.of("", "0", "no", "false", "none");
@@ -62,15 +61,11 @@ public record Query(Map<String, List<String>> values) {
     return values.getOrDefault(name, List.of()).stream().findFirst();
   }
 
-  /**
-   * The first value of a parameter, or the empty string if it is missing. The engine does not
-   * distinguish these two.
-   */
+  /** The first value of a parameter, or "" if it is missing, which the engine treats alike. */
   public String text(String name) {
     return value(name).orElse("");
   }
 
-  /** All values of a parameter, in the order sent. */
   public List<String> all(String name) {
     return values.getOrDefault(name, List.of());
   }

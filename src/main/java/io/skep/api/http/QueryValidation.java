@@ -42,10 +42,7 @@ final class QueryValidation {
     }
   }
 
-  /**
-   * The error response, with Go's message; empty if the query is valid or the route does not check
-   * it.
-   */
+  /** Returns the error response with Go's message; empty if the query is valid or not checked. */
   static Optional<ApiResponse> refusal(String method, RequestTarget target) {
     Optional<String> fault = fault(target.rawQuery());
     return fault

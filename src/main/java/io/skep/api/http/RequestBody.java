@@ -16,18 +16,18 @@ import java.nio.charset.StandardCharsets;
 import org.apache.pekko.util.ByteString;
 
 /**
- * Reads the whole body of one request, within the limits.
+ * Reads the complete body of one request, within the size limits.
  *
- * @param use takes the memory for it, as it arrives
+ * @param use the client's memory reservation, which grows as the body arrives
  */
 record RequestBody(Limits limits, Allowances.Use use) {
   private static final int TOO_LARGE = 413;
   private static final int FIRST_BYTES = 4096;
 
-  /** A body is held as bytes, in a tree, in a record and in an event. */
+  /** Each byte is in memory four times: raw, in a JSON tree, in a record and in an event. */
   private static final long BYTE_WEIGHT = 4;
 
-  /** What a value takes in a tree and in a record, besides its text. */
+  /** The memory that a JSON value takes in a tree and in a record, besides its text. */
   private static final long VALUE_BYTES = 128;
 
   private static final byte[] CONTINUE =
@@ -74,7 +74,7 @@ record RequestBody(Limits limits, Allowances.Use use) {
     }
   }
 
-  /** The refusal of a body of this size; it begins with Docker's words. */
+  /** The error for a body that is too large; its message starts like Docker's. */
   static ApiException tooLarge(Limits limits, long bytes) {
     return new ApiException(
         TOO_LARGE,
@@ -82,7 +82,7 @@ record RequestBody(Limits limits, Allowances.Use use) {
             + limits.exceeded(Limit.REQUEST_BYTES, "bytes", bytes).message());
   }
 
-  /** Counts the values that a tree of the body would have, and checks its depth, without a tree. */
+  /** Counts the JSON values in the body and checks its nesting depth, without building a tree. */
   private long values(byte[] body) {
     long values = 0;
     int depth = 0;
@@ -100,7 +100,7 @@ record RequestBody(Limits limits, Allowances.Use use) {
       }
       return values;
     } catch (IOException noJson) {
-      return values; // A handler that expects JSON says what is wrong with it.
+      return values; // A handler that expects JSON reports the syntax error.
     }
   }
 }

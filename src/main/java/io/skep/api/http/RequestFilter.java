@@ -2,17 +2,16 @@ package io.skep.api.http;
 
 import java.io.IOException;
 
-/** Sees every request of a server first, whoever answers it. May block. */
+/** Authorizes or modifies every request before a handler or the engine gets it. May block. */
 @FunctionalInterface
 public interface RequestFilter {
-  /** Lets all requests pass as they are. */
   RequestFilter NONE = request -> {};
 
   /**
-   * Lets a request pass, perhaps changed.
+   * Lets a request pass, possibly modified.
    *
-   * @throws ApiException to refuse it
-   * @throws IOException if the client has gone
+   * @throws ApiException to refuse the request
+   * @throws IOException if the client has disconnected
    */
   void apply(IncomingRequest request) throws IOException;
 }

@@ -32,8 +32,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Everything that happens before a handler is called: checks the API version, reads the body, finds
- * the route, and handles errors.
+ * Dispatches a request to its handler: checks the API version, reads the body, finds the route, and
+ * converts errors to responses.
  */
 final class RequestHandling {
 
@@ -81,9 +81,7 @@ final class RequestHandling {
     return router.match(method, target);
   }
 
-  /**
-   * The engine's error response for an unsupported API version; empty if the version is supported.
-   */
+  /** The engine's error response for an unsupported API version; empty if it is supported. */
   Optional<ApiResponse> refusal(RequestTarget target) {
     if (target.version().isEmpty()) {
       return Optional.empty();
@@ -141,12 +139,7 @@ final class RequestHandling {
         .thenApply(Rendering::of);
   }
 
-  /**
-   * Handles a request.
-   *
-   * @param clientLeft tells whether nobody waits for the response any more
-   * @return never fails; errors become responses
-   */
+  /** Handles a request. The returned stage never fails, because errors become responses. */
   CompletionStage<ApiResponse> answer(
       String method,
       RequestTarget target,
@@ -229,8 +222,7 @@ final class RequestHandling {
         .withSizeLimit(limits.most(Limit.REQUEST_BYTES))
         .getDataBytes()
         .runFold(ByteString.emptyByteString(), ByteString::concat, system)
-        // Continue on Pekko's dispatcher. Otherwise the following stages would run on the common
-        // pool.
+        // Continue on Pekko's dispatcher; otherwise later stages would run on the common pool.
         .thenApplyAsync(Function.identity(), system.executionContext());
   }
 

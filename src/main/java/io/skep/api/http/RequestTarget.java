@@ -22,7 +22,7 @@ public record RequestTarget(
   private static final Pattern VERSIONED = Pattern.compile("(?s)/v([0-9.]+)(/.*)");
   private static final Pattern ABSOLUTE = Pattern.compile("(?is)https?://[^/?]*(.*)");
 
-  /** Parses the target of a request line. If it is an absolute URL, scheme and host are dropped. */
+  /** Parses the target of a request line. Of an absolute URL, scheme and host are dropped. */
   public static RequestTarget parse(String target) {
     Matcher absolute = ABSOLUTE.matcher(target);
     String local = absolute.matches() ? absolute.group(1) : target;
@@ -39,12 +39,10 @@ public record RequestTarget(
     return new RequestTarget(Optional.empty(), "", whole, query);
   }
 
-  /** Returns the same target with another API version. */
   public RequestTarget at(ApiVersion other) {
     return new RequestTarget(Optional.of(other), other.toString(), path, rawQuery);
   }
 
-  /** Returns the same target with another query. */
   public RequestTarget withRawQuery(String other) {
     return new RequestTarget(version, versionText, path, other);
   }

@@ -25,7 +25,6 @@ public final class Router {
   /** A matching route, with the values of the named parts of its path. */
   record Match(Handler handler, Map<String, String> variables) {}
 
-  /** Returns a builder without routes. */
   public static Builder builder() {
     return new Builder();
   }
@@ -70,7 +69,7 @@ public final class Router {
       return this;
     }
 
-    /** Adds a route for a method in capitals; see {@link RoutePattern} for the path. */
+    /** Adds a route for an upper-case method; see {@link RoutePattern} for the path. */
     public Builder on(String method, String path, Handler handler) {
       routes.add(new Route(method, RoutePattern.of(path), handler));
       return this;

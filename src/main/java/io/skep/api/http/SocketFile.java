@@ -13,10 +13,7 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.nio.file.attribute.UserPrincipalNotFoundException;
 import java.util.stream.Stream;
 
-/**
- * Manages the file of a unix socket: removes a stale one, and restricts access to root and the
- * group docker.
- */
+/** Manages a unix socket's file: removes a stale one, and restricts access to root and a group. */
 final class SocketFile {
 
   private static final String GROUP = "docker";
@@ -24,8 +21,9 @@ final class SocketFile {
   private SocketFile() {}
 
   /**
-   * Creates the folder, and removes a socket that no process listens on. Also removes the empty
-   * directory that the engine makes in its place if a container mounts it while it is missing.
+   * Creates the parent directory, and removes a socket that no process listens on. Also removes the
+   * empty directory that the engine creates in the socket's place if a container mounts the socket
+   * while it is missing.
    */
   static void prepare(Path path) throws IOException {
     Path folder = path.toAbsolutePath().getParent();
@@ -66,7 +64,7 @@ final class SocketFile {
     giveTo(path, GROUP);
   }
 
-  /** Sets the group, if it exists. */
+  /** Sets the group of the file, if that group exists. */
   static void giveTo(Path path, String name) throws IOException {
     try {
       GroupPrincipal group =

@@ -23,8 +23,8 @@ import org.slf4j.LoggerFactory;
 /**
  * Sends a streaming response of one of Skep's own routes to a client, one chunk for each element.
  *
- * <p>It is written on its own thread, so that the thread reading from the client notices when that
- * disconnects.
+ * <p>The response is written on its own thread, so that the connection's thread can keep reading
+ * and detect a disconnect.
  */
 final class StreamedAnswer implements ResponseInProgress, Runnable {
 
@@ -32,7 +32,7 @@ final class StreamedAnswer implements ResponseInProgress, Runnable {
   private static final byte[] LAST_CHUNK = "0\r\n\r\n".getBytes(StandardCharsets.US_ASCII);
   private static final byte[] LINE = "\r\n".getBytes(StandardCharsets.US_ASCII);
 
-  /** How many elements are computed before the client has taken the ones before. */
+  /** How many elements are buffered ahead of the client. */
   private static final int AHEAD = 2;
 
   private final RequestHead request;
@@ -80,7 +80,7 @@ final class StreamedAnswer implements ResponseInProgress, Runnable {
     try {
       use = allowance.stream();
     } catch (ApiException tooMany) {
-      bytes.runWith(Sink.cancelled(), system); // so that its source stops working
+      bytes.runWith(Sink.cancelled(), system); // stops the source
       throw tooMany;
     }
     SharedKillSwitch clientGone = KillSwitches.shared("client-gone");

@@ -17,7 +17,7 @@ final class TlsDuplex implements Duplex {
   private final SSLSocket socket;
   private boolean ended;
 
-  /** Prepares the handshake. Clients may show a certificate. */
+  /** Prepares the handshake. A client certificate is optional. */
   TlsDuplex(SocketDuplex plain, SSLContext context) throws IOException {
     this.plain = plain;
     this.socket =
@@ -37,10 +37,10 @@ final class TlsDuplex implements Duplex {
   }
 
   @Override
-  @SuppressWarnings("ByteBufferBackingArray") // with its offset
+  @SuppressWarnings("ByteBufferBackingArray") // arrayOffset() is respected
   public int read(ByteBuffer into) throws IOException {
     if (ended) {
-      return -1; // the socket would throw, though it can still write
+      return -1; // reading again would throw, although the socket can still write
     }
     int read =
         socket
@@ -63,7 +63,7 @@ final class TlsDuplex implements Duplex {
     socket.shutdownOutput();
   }
 
-  /** Sends no alert, which would wait for a client that does not read. */
+  /** Closes without a TLS alert, because sending one would block on a client that does not read. */
   @Override
   public void close() {
     plain.close();

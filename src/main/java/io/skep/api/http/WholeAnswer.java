@@ -6,17 +6,17 @@ import java.io.IOException;
 import java.util.List;
 import org.apache.pekko.util.ByteString;
 
-/** Encodes responses with a complete body. */
+/** Writes a response whose body is fully in memory. */
 final class WholeAnswer {
   private static final int NO_CONTENT = 204;
   private static final int NOT_MODIFIED = 304;
 
-  /** The JDK copies what is written at once to memory outside the heap, and keeps that. */
+  /** The JDK copies each write to an off-heap buffer and caches it, so writes are kept small. */
   private static final int PIECE = 256 << 10;
 
   private WholeAnswer() {}
 
-  /** Writes head and body, a short one at once. */
+  /** Writes the head and the body, in a single write if they are short. */
   static void write(ByteOutput to, String method, ApiResponse answer, ByteString body, boolean keep)
       throws IOException {
     boolean bodiless = answer.status() == NO_CONTENT || answer.status() == NOT_MODIFIED;

@@ -28,17 +28,12 @@ public final class Idempotency {
   private final Duration memory;
   private final ConcurrentMap<String, UnderWay> underWay = new ConcurrentHashMap<>();
 
-  /**
-   * Creates the check for the swarm behind this gate.
-   *
-   * @param memory how long a response is remembered
-   */
   public Idempotency(Gate gate, Duration memory) {
     this.gate = gate;
     this.memory = memory;
   }
 
-  /** Wraps a handler so that it runs once per key. Dry runs are exempt, as they change nothing. */
+  /** Wraps a handler so that it runs once per key. Dry runs are exempt: they change nothing. */
   public Handler once(Handler handler) {
     return request -> {
       Optional<String> key = request.headers().value(KEY);

@@ -132,8 +132,7 @@ final class IdempotentRequest {
   }
 
   /**
-   * Handles a request that has begun but has no recorded response: looks for its effects in the
-   * log.
+   * Handles a request that began but has no recorded response, by searching the log for effects.
    */
   private CompletionStage<ApiResponse> recover(Handler handler) {
     return CompletableFuture.supplyAsync(this::effect, READER)
@@ -144,8 +143,8 @@ final class IdempotentRequest {
   /**
    * Calls the handler and records the response.
    *
-   * @param again whether an earlier attempt may have taken effect meanwhile, so that this one is
-   *     refused
+   * @param again whether this is a retry, which may be refused because the first attempt has taken
+   *     effect in the meantime; the response for that effect is then used
    */
   private CompletionStage<ApiResponse> carryOut(Handler handler, boolean again) {
     return handled(handler)

@@ -33,11 +33,11 @@ public final class LostAnswer {
   private LostAnswer() {}
 
   /**
-   * Handles a request that was sent to an earlier leader before. If it took effect then, returns
+   * Handles a request that was already sent to a previous leader. If it took effect then, returns
    * the matching response; otherwise executes it now. Must be called on a leader whose view is up
    * to date.
    *
-   * @param request with the id under which the earlier leader knew it
+   * @param request with the id under which the previous leader knew it
    * @param after the index of an event from before the request was made
    */
   public static CompletionStage<ApiResponse> find(
@@ -53,9 +53,7 @@ public final class LostAnswer {
                     : handler.handle(request));
   }
 
-  /**
-   * The response that matches the effects of the request after this index; empty if there are none.
-   */
+  /** Rebuilds the response from the request's events after this index; empty if there are none. */
   static Optional<ApiResponse> effect(SwarmHistory history, ApiRequest request, long after) {
     String cause = "command:" + request.id() + " ";
     return history
@@ -89,6 +87,7 @@ public final class LostAnswer {
     return effect.kind() == EntityKind.SERVICE ? ServiceChanges.updated() : ApiResponse.empty(200);
   }
 
+  /** The body of Docker's response to a create request. */
   private record Made(@JsonProperty("ID") String id) {}
 
   private record MadeVolume(

@@ -1,4 +1,4 @@
-/** Answers a repeated request without carrying it out again. */
+/** Answers a repeated request without executing it again. */
 @NullMarked
 package io.skep.api.idempotency;
 

@@ -24,8 +24,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /**
- * Asks nodes about images, and the leader about their transfers. Any manager may. The caller must
- * have checked that its client may know the answers.
+ * Queries nodes about their images, and the leader about image transfers between nodes. Works on
+ * any manager, through the leader. The caller must have authorized its client to see the results.
  */
 public record ImageQuestions(ActiveSwarm swarm, Principal principal) {
   private static final String NODES = InternalRequest.PREFIX + "images";
@@ -33,10 +33,10 @@ public record ImageQuestions(ActiveSwarm swarm, Principal principal) {
 
   private static final Duration PATIENCE = Duration.ofSeconds(20);
 
-  /** A question, and the node that gets it. */
+  /** A query and the node to send it to. */
   public record Asked(NodeId node, AgentQuestion question) {}
 
-  /** A transfer of an image that is under way, in bytes. */
+  /** An image transfer in progress; {@code done} and {@code total} are in bytes. */
   public record Transfer(PinnedImage image, NodeId from, NodeId to, long done, long total) {}
 
   private record Batch(List<Asked> all) {}
@@ -45,13 +45,13 @@ public record ImageQuestions(ActiveSwarm swarm, Principal principal) {
 
   private record Transfers(List<Transfer> all) {}
 
-  /** Adds the routes at which other managers ask the leader. */
+  /** Adds the internal routes through which other managers query the leader. */
   public static void addTo(Router.Builder routes, Gate gate) {
     routes.post(NODES, gate.leading(request -> askAgents(gate.manager(), request)));
     routes.post(TRANSFERS, gate.leading(_ -> running(gate.manager())));
   }
 
-  /** Returns an answer for each question; none at all from a leader of an earlier release. */
+  /** Returns an answer for each query, or an empty list if an older leader lacks the route. */
   public CompletionStage<List<AgentAnswer>> ask(List<Asked> all) {
     if (all.isEmpty()) {
       return CompletableFuture.completedStage(List.of());
@@ -71,7 +71,7 @@ public record ImageQuestions(ActiveSwarm swarm, Principal principal) {
                     : CompletableFuture.failedStage(failure));
   }
 
-  /** Returns the transfers that are under way; none if the leader does not tell. */
+  /** Returns the transfers in progress, or an empty list if the request to the leader fails. */
   public CompletionStage<List<Transfer>> transfers() {
     return InternalRequest.ask(
             swarm, principal, TRANSFERS, new Batch(List.of()), _ -> running(swarm), Transfers.class)

@@ -31,8 +31,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
 /**
- * Asks all nodes what they have. Any manager may; the leader has the sessions. The caller must have
- * checked that its client may know the answers.
+ * Collects from all nodes which volumes, directories, containers and ports they have. Works on any
+ * manager, through the leader, which has the sessions with the nodes' agents. The caller must have
+ * authorized its client to see the results.
  */
 public record NodeInventories(Gate gate) {
   private static final String PATH = InternalRequest.PREFIX + "inventory";
@@ -41,18 +42,15 @@ public record NodeInventories(Gate gate) {
   private static final Executor SOON =
       CompletableFuture.delayedExecutor(500, TimeUnit.MILLISECONDS);
 
-  /** By the ids of the nodes; one that is too old to be asked has none. */
+  /** The answers by node id. Nodes whose release does not support the query have no entry. */
   private record Answers(Map<String, AgentAnswer> nodes) {}
 
-  /** Adds the route at which other managers ask the leader. */
+  /** Adds the internal route through which other managers query the leader. */
   public void addTo(Router.Builder routes) {
     routes.post(PATH, gate.leading(this::askAgents));
   }
 
-  /**
-   * Returns the answers. Fails with {@link ApiException} if the query is too large, or if there is
-   * no leader.
-   */
+  /** Fails with {@link ApiException} if the query is too large or there is no leader. */
   public CompletionStage<Inventories> ask(Principal principal, InventoryQuery query) {
     if (query.asksNothing()) {
       return CompletableFuture.completedStage(Inventories.NONE);
@@ -65,7 +63,7 @@ public record NodeInventories(Gate gate) {
         .exceptionally(
             failure -> {
               if (failure.getCause() instanceof ApiException refusal && refusal.status() == 404) {
-                return new Answers(Map.of()); // The leader runs an earlier release.
+                return new Answers(Map.of()); // An older leader lacks the route.
               }
               throw failure instanceof CompletionException it
                   ? it
@@ -105,7 +103,10 @@ public record NodeInventories(Gate gate) {
         .thenApply(_ -> InternalRequest.answer(new Answers(answers)));
   }
 
-  /** Asks one node; for the leader. One that is ready may not have found a new leader yet. */
+  /**
+   * Queries one node, from the leader. Retries while the node is not connected, because a healthy
+   * node may not have found a new leader yet.
+   */
   public static CompletionStage<AgentAnswer> askAgent(
       ActiveSwarm swarm, NodeId id, AgentQuestion question, Duration limit) {
     return swarm.view().current().node(id).filter(node -> !node.value().isDown()).isEmpty()

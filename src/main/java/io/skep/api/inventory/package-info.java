@@ -1,4 +1,4 @@
-/** Asks the nodes for their volumes, directories, containers and ports. */
+/** Queries the nodes for their volumes, directories, containers, ports and images. */
 @NullMarked
 package io.skep.api.inventory;
 

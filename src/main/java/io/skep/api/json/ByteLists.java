@@ -12,10 +12,9 @@ import org.apache.pekko.util.ByteString;
 public final class ByteLists {
   private static final Optional<String> JSON = Optional.of("application/json");
 
-  /** Longer lists are streamed. */
+  /** Lists with more objects or bytes than these limits are streamed. */
   private static final int LONG = 20_000;
 
-  /** So are lists of more bytes. */
   private static final long LARGE = 8 << 20;
 
   private static final long PIECE_BYTES = 128 << 10;
@@ -27,9 +26,7 @@ public final class ByteLists {
     return objects.size() > LONG;
   }
 
-  /**
-   * A response with an array. A long one is encoded piece by piece, as fast as the client reads.
-   */
+  /** A response with an array. A long array is encoded incrementally, as the client reads it. */
   public static <T> ApiResponse array(List<T> objects, Function<T, byte[]> json) {
     List<byte[]> all = new ArrayList<>();
     for (long bytes = 0; !isLong(objects) && bytes <= LARGE; bytes += all.getLast().length) {

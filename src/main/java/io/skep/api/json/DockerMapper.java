@@ -67,7 +67,7 @@ public final class DockerMapper {
     return convert(fitting, ServiceSpec.class);
   }
 
-  /** Whether a service spec sets a field that Skep does not know, and so cannot judge. */
+  /** Whether a service spec sets a field that Skep does not know, and so cannot check. */
   public static boolean hasUnknownField(JsonNode spec) {
     return GoShape.hasUnknownField(spec, ServiceSpec.class);
   }
@@ -107,7 +107,6 @@ public final class DockerMapper {
     return out.toByteArray();
   }
 
-  /** The callback of {@link #write}. */
   @FunctionalInterface
   public interface Writing {
     void to(JsonGenerator json) throws IOException;

@@ -47,7 +47,7 @@ final class FieldGates {
 
   private FieldGates() {}
 
-  /** Removes the fields that this version does not have; {@code spec} is changed. */
+  /** Removes from {@code spec}, in place, the fields that this version does not have. */
   static void apply(JsonNode spec, ApiVersion version) {
     for (Since gate : GATES) {
       if (!version.atLeast(1, gate.minor())) {

@@ -5,10 +5,7 @@ import com.fasterxml.jackson.core.io.CharacterEscapes;
 import com.fasterxml.jackson.core.io.SerializedString;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Escapes the characters that Go's encoder escapes in addition to those required by JSON: angle
- * brackets and the ampersand.
- */
+/** Escapes what Go's encoder escapes beyond JSON's rules: {@code < > &}, U+2028 and U+2029. */
 final class GoEscapes extends CharacterEscapes {
   private static final long serialVersionUID = 1L;
 

@@ -160,7 +160,6 @@ final class GoNames {
     return type == long.class || type == Long.class;
   }
 
-  /** Whether this Go number type is signed. */
   static boolean isSigned(String goType) {
     return !goType.startsWith("uint") && !goType.equals("fs.FileMode");
   }

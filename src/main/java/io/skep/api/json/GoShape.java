@@ -25,7 +25,7 @@ final class GoShape {
   private static final Map<Class<?>, Map<String, Field>> FIELDS = new ConcurrentHashMap<>();
   private static final JsonNodeFactory NODES = JsonNodeFactory.instance;
 
-  /** The position of a value in the document. */
+  /** The position of a value in the document, as Go's errors name it. */
   private record Place(String struct, String path) {
     Place field(Class<?> owner, String name) {
       return new Place(GoNames.struct(owner), path.isEmpty() ? name : path + "." + name);
@@ -50,7 +50,7 @@ final class GoShape {
     return object(node, type, ROOT);
   }
 
-  /** Whether a tree has a value, other than a zero one, in a field that the record lacks. */
+  /** Whether a tree has a non-zero value in a field that the record does not have. */
   static boolean hasUnknownField(JsonNode node, Type type) {
     if (type instanceof ParameterizedType generic) {
       return generic.getRawType() == List.class

@@ -10,9 +10,7 @@ public final class GoTime {
 
   private GoTime() {}
 
-  /**
-   * Formats a time as RFC3339Nano: without trailing zeros, and without a fraction if it is zero.
-   */
+  /** Formats as RFC3339Nano: the fraction has no trailing zeros, and is omitted if it is zero. */
   public static String format(Instant time) {
     StringBuilder text = seconds(time.getEpochSecond());
     int nanos = time.getNano();

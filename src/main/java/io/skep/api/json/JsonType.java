@@ -11,9 +11,7 @@ import java.util.regex.Pattern;
  * routes do not check it.
  */
 public final class JsonType {
-  /**
-   * Values that Pekko HTTP shows when a request forwarded by another manager has no such header.
-   */
+  /** What Pekko HTTP reports as the type of a forwarded request that has no such header. */
   private static final Set<String> UNTYPED = Set.of("none/none", "application/octet-stream");
 
   private static final String TOKEN = "[!#$%&'*+.^_`|~0-9A-Za-z{}-]+";
@@ -32,10 +30,7 @@ public final class JsonType {
     }
   }
 
-  /**
-   * Parses a media type as Go does: each parameter needs a value, and a trailing semicolon is
-   * allowed.
-   */
+  /** Parses a media type as Go does: parameters need a value; a trailing semicolon is allowed. */
   private static boolean isJson(String sent) {
     int end = sent.indexOf(';');
     String type = end < 0 ? sent : sent.substring(0, end);

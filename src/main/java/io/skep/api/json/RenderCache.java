@@ -18,15 +18,15 @@ import org.jspecify.annotations.Nullable;
  * @param <T> objects
  */
 public final class RenderCache<K extends Comparable<K>, T> {
+
+  /** Entries of removed objects are evicted when the cache exceeds twice the list by this many. */
   private static final int SPARE = 1024;
 
-  /** The cache starts anew when it has this many objects, which may have been removed long ago. */
+  /** The cache is cleared at this size, because it may hold objects that were removed long ago. */
   private static final int MOST = 25_000;
 
-  /** The JSON of larger objects is not kept, in bytes. */
   private static final int LARGEST = 16 << 10;
 
-  /** Encodes an object as JSON. */
   @FunctionalInterface
   public interface Renderer<K, T> {
     byte[] render(SwarmView view, K id, Versioned<T> entry);
@@ -76,7 +76,7 @@ public final class RenderCache<K extends Comparable<K>, T> {
     return entries;
   }
 
-  @SuppressWarnings("ReferenceEquality") // identical entries have identical JSON; equality costs
+  @SuppressWarnings("ReferenceEquality") // identity suffices here, and equals() is expensive
   private static boolean isSame(Object a, Object b) {
     return a == b;
   }

@@ -27,18 +27,18 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.stream.Stream;
 
-/** {@code /skep/v1/migration}: finds data on the nodes, and ends their way back to Docker Swarm. */
+/**
+ * Routes for a migration from Docker Swarm. {@code find-data} reports which nodes have given
+ * volumes and host paths. {@code finish} makes the nodes discard their copy of Docker Swarm's
+ * state, after which they cannot go back.
+ */
 public record MigrationRoutes(Gate gate) {
   private static final Duration PATIENCE = Duration.ofSeconds(15);
 
-  /**
-   * The hosts that have each volume or path.
-   *
-   * @param silent the hosts that have not answered
-   */
+  /** The hosts that have each volume or path, and in {@code silent} those that did not respond. */
   private record Found(Map<String, List<String>> hosts, List<String> silent) {}
 
-  /** The hosts that keep their copy of Docker Swarm's state, each with the reason. */
+  /** The hosts that still have their copy of Docker Swarm's state, each with the reason. */
   private record Finished(Map<String, String> unfinished) {}
 
   public void addTo(Router.Builder routes) {

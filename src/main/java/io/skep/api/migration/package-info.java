@@ -1,4 +1,4 @@
-/** What {@code skep migrate} needs from all nodes. */
+/** The routes through which {@code skep migrate} reaches all nodes. */
 @NullMarked
 package io.skep.api.migration;
 

@@ -11,7 +11,10 @@ import io.skep.orchestrator.move.MoveSteps;
 import java.util.List;
 import java.util.Objects;
 
-/** Writes moves and their plans as JSON. */
+/**
+ * Renders moves and their plans as JSON. A move transfers local volumes off a node in parts; each
+ * part is a group of volumes that goes to one target node, along with the task slots that use them.
+ */
 final class MoveJson {
   private MoveJson() {}
 

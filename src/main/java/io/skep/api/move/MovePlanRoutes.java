@@ -41,14 +41,16 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
-/** The routes that plan and start a move; see {@link MovePlan}. The leader has the sessions. */
+/**
+ * The routes that plan and start a move of local volumes off a node; see {@link MovePlan}. They run
+ * on the leader, because only the leader has sessions with the nodes' agents.
+ */
 public record MovePlanRoutes(Gate gate, Idempotency keyed) {
-  /** Counting a volume takes as long as {@code du}. */
+  /** Long, because measuring a volume takes as long as {@code du}. */
   private static final Duration PATIENCE = Duration.ofSeconds(45);
 
   private record Planned(MoveSpec.Host from, List<MovePlan.Entry> entries) {}
 
-  /** Adds the routes to the table. */
   public void addTo(Router.Builder routes) {
     routes.get("/skep/v1/move-plan", gate.leading(this::plan));
     Handler start = Mutations.ofObject(gate, EntityKind.NODE, MovePlanRoutes::start);

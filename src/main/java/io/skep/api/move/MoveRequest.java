@@ -13,18 +13,18 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a client wants to move: the data of one slot, or all of a node.
+ * A request to move local volumes to another node: those of one task slot, or all of a node's.
  *
  * @param slot such as {@code db.1}, or a service whose slots all move together; empty for all
- * @param to the name of the new node; empty for any
- * @param leavePaths whether slots may move although directories tie them to the node
+ * @param to the name of the target node; empty for any
+ * @param leavePaths whether slots may move although their bind-mounted directories stay behind
  * @param drain null unless the node is to be drained afterwards
  */
 record MoveRequest(String slot, String to, boolean leavePaths, MoveSpec.@Nullable Drain drain) {
   private static final Set<String> TEXTS = Set.of("slot", "to", "deadline");
   private static final Set<String> FLAGS = Set.of("drain", "leaveData", "leavePaths");
 
-  /** Reads a body. A misspelt slot would mean all of them, so nothing unknown is taken. */
+  /** Rejects unknown fields, because a misspelt "slot" would otherwise select all slots. */
   static MoveRequest of(JsonNode body) {
     if (!body.isObject() || !body.propertyStream().allMatch(MoveRequest::isKnown)) {
       throw new ApiException(

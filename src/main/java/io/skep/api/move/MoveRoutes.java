@@ -27,9 +27,11 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
-/** The routes that show and cancel moves. The leader answers, as only it knows the progress. */
+/**
+ * The routes that show and cancel moves of local volumes between nodes. They run on the leader,
+ * because only the leader knows the progress of transfers.
+ */
 public record MoveRoutes(Gate gate) {
-  /** Adds the routes to the table. */
   public void addTo(Router.Builder routes) {
     routes.get("/skep/v1/moves", gate.leading(_ -> list()));
     routes.get("/skep/v1/moves/{id}", gate.leading(this::show));
@@ -76,7 +78,7 @@ public record MoveRoutes(Gate gate) {
     ErrorResponses.requireDone(result);
   }
 
-  /** Takes an id or its start, or a service, slot or old node for its newest move. */
+  /** Finds the newest move of a service, slot or source node, or else a move by id prefix. */
   private static MoveId find(SwarmView view, String asked) {
     Moves moves = view.shared().moves();
     List<MoveId> all = moves.newest();

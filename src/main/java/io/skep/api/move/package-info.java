@@ -1,4 +1,4 @@
-/** The routes that plan, start, show and cancel moves of local volumes. */
+/** The routes that plan, start, show and cancel moves of local volumes between nodes. */
 @NullMarked
 package io.skep.api.move;
 

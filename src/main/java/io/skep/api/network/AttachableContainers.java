@@ -31,9 +31,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /**
- * Creates containers in networks of the swarm, as for {@code docker run --network}. The managers
- * choose the container's address; the engine gets it as a fixed one, so the container keeps it as
- * long as it exists, also over restarts of its host.
+ * Creates standalone containers in swarm networks, as for {@code docker run --network}. The
+ * managers allocate the container's address, and the engine gets it as a static address, so the
+ * container keeps it for its lifetime, even across restarts of its host.
  */
 public final class AttachableContainers {
   private static final Set<String> OF_EVERY_ENGINE =
@@ -46,7 +46,6 @@ public final class AttachableContainers {
   private final SwarmLifecycle lifecycle;
   private final Gate gate;
 
-  /** Uses the engine and the swarm of this daemon. */
   public AttachableContainers(EngineProxy engineProxy, SwarmLifecycle lifecycle) {
     this.local = new LocalNetworks(engineProxy);
     this.lifecycle = lifecycle;
@@ -86,7 +85,7 @@ public final class AttachableContainers {
     return names;
   }
 
-  /** The networks among these that the engine does not have by itself. */
+  /** Returns the named networks that the engine does not have, which may be swarm networks. */
   private CompletionStage<List<String>> ofSwarm(ApiRequest request, Set<String> named) {
     CompletionStage<List<String>> all = CompletableFuture.completedFuture(new ArrayList<>());
     for (String name : named) {
@@ -104,8 +103,8 @@ public final class AttachableContainers {
   }
 
   /**
-   * Leaves an unknown network to the engine, which refuses to start the container. If its creation
-   * failed, clients would take it for a missing image and pull that.
+   * Leaves an unknown network to the engine, which refuses to start the container. A 404 on create
+   * would make clients assume a missing image and pull it.
    */
   private static CompletionStage<Optional<Place>> unlessUnknown(Throwable failure) {
     Throwable why = Failures.unwrap(failure);
@@ -114,7 +113,7 @@ public final class AttachableContainers {
         : CompletableFuture.failedFuture(why);
   }
 
-  /** One container that is created in networks of the swarm. */
+  /** The creation of one container in swarm networks. */
   private final class Creation {
     private final ApiRequest request;
     private final Handler creation;
@@ -175,7 +174,7 @@ public final class AttachableContainers {
               });
     }
 
-    /** Lets the container ask this node for names. */
+    /** Returns the container config; an attached container gets this node's DNS resolver. */
     private ObjectNode resolving() {
       if (!attached.isEmpty()) {
         NodeResolver.put(container, attached, container.at(ENDPOINTS).size() > attached.size());
@@ -208,13 +207,13 @@ public final class AttachableContainers {
     }
   }
 
-  /** Gets a place in one network of the swarm for a container. */
+  /** Allocates an address in one swarm network for a container. */
   record Attaching(SwarmLifecycle lifecycle, String network) {
     /**
-     * Adds the address that the managers choose to the container's endpoint settings.
+     * Adds the address that the managers allocate to the container's endpoint settings.
      *
-     * @param hostname that of a new container, if its user gave one; else empty
-     * @param endpoint may ask for an address, and for aliases, which the engine need not know
+     * @param hostname the hostname that the user gave a new container; otherwise empty
+     * @param endpoint may request an address, and aliases, which are hidden from the engine
      */
     CompletionStage<Place> attach(String key, String name, String hostname, ObjectNode endpoint) {
       ContainerAttachments attachments =

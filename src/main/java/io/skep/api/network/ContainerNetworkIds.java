@@ -20,15 +20,14 @@ import java.util.concurrent.CompletionStage;
 import java.util.stream.Stream;
 
 /**
- * Shows the swarm's ids of networks where the engine describes containers. Clients such as Docker
- * Compose compare them with those in the list of networks, and would replace a container whose ids
- * differ each time. See {@link ShownContainer} for what else is converted.
+ * Replaces the engine's network ids with the swarm's in container descriptions. Clients such as
+ * Docker Compose compare these ids with the network list, and would re-create a container whose ids
+ * differ on every run. See {@link ShownContainer} for what else is converted.
  */
 public final class ContainerNetworkIds {
   private final LocalNetworks local;
   private final SwarmLifecycle lifecycle;
 
-  /** Uses the engine and the swarm of this daemon. */
   public ContainerNetworkIds(EngineProxy engineProxy, SwarmLifecycle lifecycle) {
     this.local = new LocalNetworks(engineProxy);
     this.lifecycle = lifecycle;
@@ -51,7 +50,7 @@ public final class ContainerNetworkIds {
                         : CompletableFuture.completedFuture(answer));
   }
 
-  /** Lets the filter {@code network} find containers by what clients know of the networks. */
+  /** Adds the engine's names of the matching swarm networks to the {@code network} filter. */
   private CompletionStage<ApiRequest> filtered(ApiRequest request) {
     if (lifecycle.attachments().isEmpty() || !request.query().text("filters").contains("network")) {
       return CompletableFuture.completedFuture(request);
@@ -77,7 +76,7 @@ public final class ContainerNetworkIds {
       return request;
     }
     filters.put("network", Stream.concat(asked.stream(), names.stream()).toList());
-    // The first value of a parameter counts.
+    // Prepending overrides the old filters, because only a parameter's first value is used.
     String first = UrlText.encode(Json.line(filters).utf8String().strip());
     return request.withRawQuery("filters=" + first + "&" + request.rawQuery());
   }

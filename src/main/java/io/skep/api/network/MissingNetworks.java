@@ -31,9 +31,7 @@ public final class MissingNetworks {
     this.local = local;
   }
 
-  /**
-   * Wraps a handler: if a network is not found in the swarm, it is looked up on this host's engine.
-   */
+  /** Wraps a handler so that a network missing from the swarm is looked up on the local engine. */
   public Handler explaining(Handler handler) {
     return request ->
         carriedOut(handler, request)

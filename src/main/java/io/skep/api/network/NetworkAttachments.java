@@ -26,22 +26,18 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Connects containers to the swarm's networks, and disconnects them. Errors are reported in the
- * same order as by Docker: first those of the container, then those of the network.
+ * Connects containers to swarm networks, and disconnects them. On the engine, each swarm network
+ * has a backing network with its own name and id. Errors are reported in Docker's order: first
+ * those of the container, then those of the network.
  */
 final class NetworkAttachments {
-  /** How long a client waits for managers that do not answer. */
+  /** How long a request waits for the managers to release an address. */
   private static final long PATIENCE_SECONDS = 3;
 
   private final LocalNetworks local;
   private final SwarmLifecycle lifecycle;
   private final Function<String, Optional<Network>> networks;
 
-  /**
-   * Creates the handlers.
-   *
-   * @param networks finds a network of the swarm by name or id
-   */
   NetworkAttachments(
       LocalNetworks local, SwarmLifecycle lifecycle, Function<String, Optional<Network>> networks) {
     this.local = local;
@@ -61,7 +57,7 @@ final class NetworkAttachments {
   /**
    * The container of a request.
    *
-   * @param key by which the managers know it; its id if it was created outside of their networks
+   * @param key identifies it to the managers; its id unless it was created in a swarm network
    * @param networks its endpoints, by the names of their networks on the engine
    * @param settled whether it runs or belongs to a task, so that its endpoints cannot change
    */
@@ -79,7 +75,7 @@ final class NetworkAttachments {
         .thenCompose(answer -> followed(request, answer));
   }
 
-  /** A worker does not know the swarm's networks, so its managers must say whether it is one. */
+  /** Whether this may be a swarm network. A worker cannot tell, so its managers must decide. */
   private boolean mayBeOurs(String asked) {
     return lifecycle.manager().isPresent()
         ? networks.apply(asked).isPresent()
@@ -124,8 +120,8 @@ final class NetworkAttachments {
   }
 
   /**
-   * Replaces the settings of a stopped container in a network. Both the engine and the managers
-   * would keep the old ones, so it leaves first. If the new ones are refused, it gets the old back.
+   * Replaces the endpoint settings of a stopped container. Disconnects it first, because the engine
+   * and the managers would keep the old settings, and restores those if the new ones are refused.
    */
   private CompletionStage<ApiResponse> reconnect(
       ApiRequest request, Made made, Target target, ObjectNode endpoint) {
@@ -138,7 +134,7 @@ final class NetworkAttachments {
     ObjectNode old = ShownContainer.settings(target.networks().path(made.name()));
     Supplier<CompletionStage<?>> restore =
         () -> attach(request, made.swarmId(), target, old).handle((answer, failure) -> true);
-    // The managers are asked first, so that nothing changes while they are away.
+    // Detach at the managers first, so that nothing changes if they are unreachable.
     return ours.detach(target.id(), made.swarmId())
         .thenCompose(done -> ours.detach(target.key(), made.swarmId()))
         .thenCompose(
@@ -186,7 +182,7 @@ final class NetworkAttachments {
     }
   }
 
-  /** Gives an address back. If this fails, the node does so later. */
+  /** Releases an address. If that fails, the node releases it later. */
   private CompletionStage<Boolean> release(String container, String network) {
     return lifecycle
         .attachments()
@@ -214,7 +210,10 @@ final class NetworkAttachments {
         .thenCompose(answer -> followed(request, answer));
   }
 
-  /** A name that a local network has too stands for the overlay if the container is in that. */
+  /**
+   * Finds the backing network to disconnect from. If a local network has the same name as a swarm
+   * network, the name means the swarm network only if the container is connected to that.
+   */
   private CompletionStage<Optional<Made>> left(ApiRequest request, String asked) {
     return local
         .allMade(request)
@@ -234,7 +233,7 @@ final class NetworkAttachments {
                 Optional.of(made).filter(it -> target != null && target.networks().has(it.name())));
   }
 
-  /** Any network that a container joins or leaves may change its need of the gateway network. */
+  /** After a successful change, connects or disconnects the gateway network as needed. */
   private CompletionStage<ApiResponse> followed(ApiRequest request, ApiResponse answer) {
     Optional<ContainerAttachments> ours = lifecycle.attachments();
     return answer.status() == 200 && ours.isPresent()
@@ -244,7 +243,7 @@ final class NetworkAttachments {
         : CompletableFuture.completedFuture(answer);
   }
 
-  /** Also removes what is left in the network of a container that does not exist any more. */
+  /** Also removes the leftover endpoint of a container that no longer exists. */
   private CompletionStage<ApiResponse> forced(ApiRequest request, Made made) {
     return container(request)
         .thenApply(Optional::of)

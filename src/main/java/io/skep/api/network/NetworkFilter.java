@@ -8,10 +8,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 
-/**
- * The {@code filters} parameter of {@code GET /networks} and of prune requests, applied to the
- * swarm's networks.
- */
+/** Applies the {@code filters} parameter of list and prune requests to the swarm's networks. */
 record NetworkFilter(FilterSet filters) {
   boolean passes(NetworkId id, Network network) {
     NetworkSpec spec = network.spec();
@@ -24,10 +21,7 @@ record NetworkFilter(FilterSet filters) {
         && dangling();
   }
 
-  /**
-   * For Docker, all networks of the swarm except predefined ones are dangling, even if they are in
-   * use.
-   */
+  /** For Docker, all swarm networks except predefined ones are dangling, even if in use. */
   private boolean dangling() {
     List<String> wanted = filters.of("dangling");
     return wanted.isEmpty()

@@ -116,7 +116,7 @@ public final class NetworkJson {
     json.writeEndObject();
   }
 
-  /** For a local network, the requested address pools; each node may choose its own in addition. */
+  /** The allocated pools, or a node-local network's requested ones, to which nodes may add. */
   private static @Nullable List<IpamPool> shown(
       NetworkSpec spec, @Nullable NetworkAddresses cut, boolean local) {
     if (cut != null) {
@@ -125,9 +125,7 @@ public final class NetworkJson {
     return local ? Objects.requireNonNullElse(spec.pools(), List.of()) : null;
   }
 
-  /**
-   * Adds the option for serial address allocation if the client sent any options, as Swarm does.
-   */
+  /** Like Swarm, adds the option for serial address allocation if the client sent any options. */
   private static @Nullable Map<String, String> ipamOptions(NetworkSpec spec) {
     Map<String, String> own = spec.ipamOptions();
     if (own == null) {

@@ -42,7 +42,7 @@ final class NetworkList implements Handler {
                     : engines);
   }
 
-  /** The networks that the swarm had. */
+  /** Lists the swarm's networks in a past view, without the engine's. */
   CompletionStage<ApiResponse> past(ApiRequest request, Supplier<SwarmView> view) {
     NetworkFilter filter = new NetworkFilter(new FilterSet(request.filters(400)));
     ArrayNode all = JsonNodeFactory.instance.arrayNode();
@@ -70,7 +70,7 @@ final class NetworkList implements Handler {
     return all;
   }
 
-  /** Adds networks as the engine has described them. */
+  /** Adds those of the engine's networks that the client may read. */
   private static void addLocal(ArrayNode all, Iterable<JsonNode> networks, ApiRequest request) {
     for (JsonNode network : networks) {
       Map<String, String> labels = new HashMap<>();
@@ -81,6 +81,7 @@ final class NetworkList implements Handler {
     }
   }
 
+  /** Adds the swarm's networks, preferring the engine's description of node-local ones. */
   private static void add(
       ArrayNode all,
       SharedObjects shared,

@@ -11,9 +11,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 
-/**
- * Refuses a network name that exists both on the local engine and in the swarm, as it is ambiguous.
- */
+/** Rejects a network name as ambiguous if both the local engine and the swarm have it. */
 final class NetworkNameConflicts {
   private final LocalNetworks local;
 
@@ -22,11 +20,8 @@ final class NetworkNameConflicts {
   }
 
   /**
-   * Continues if the client gave the id of the swarm's network, or a name that the local engine
-   * does not have.
-   *
-   * @param id id of the swarm's network
-   * @param words error message of the refusal, which has status 400
+   * Calls {@code next} if the client gave the swarm network's {@code id}, or a name that the local
+   * engine does not have. Otherwise fails with status 400 and the given message.
    */
   CompletionStage<ApiResponse> unlessTwo(
       ApiRequest request, String id, String words, Supplier<CompletionStage<ApiResponse>> next) {

@@ -15,8 +15,9 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Removes a network of the swarm. Nodes tell a moment later that a plain container has stopped or
- * is gone, and some seconds later that a new one has not started, so this waits for such news.
+ * Removes a swarm network. First waits briefly for standalone containers to leave it, because nodes
+ * report with a delay that a container has stopped or is gone, and take some seconds to report that
+ * a new one was never started.
  */
 record NetworkRemoval(ActiveSwarm swarm, NetworkId id) {
   private static final int LOOKS_AT_RUNNING = 20;

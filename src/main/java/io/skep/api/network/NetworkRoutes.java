@@ -40,7 +40,10 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 
-/** The routes for networks of the swarm and of the local engine. */
+/**
+ * The {@code /networks} routes, for networks of the swarm and of the local engine. A swarm network
+ * that is in use on this node has a backing network on the engine.
+ */
 public final class NetworkRoutes {
   /** The length of ids as clients print them. */
   private static final int SHORT_ID = 12;
@@ -80,7 +83,7 @@ public final class NetworkRoutes {
     return lifecycle.manager();
   }
 
-  /** Engines have no record of their past, so there only the swarm's own networks are shown. */
+  /** Serves {@link AsOf} requests with swarm networks only, since engines keep no history. */
   private Handler orPast(ViewHandler past, Handler present) {
     Handler ofView = LimitedReads.reading(gate, gate.ofView(past));
     return request ->
@@ -134,7 +137,7 @@ public final class NetworkRoutes {
       return twins.unlessTwo(
           request, exact.get().id().value(), words, () -> here(request, exact.get(), view.get()));
     }
-    // What the engine has left of a removed network does not count.
+    // A leftover backing network of a removed swarm network counts as not found.
     return local
         .find(request, asked)
         .thenCompose(
@@ -144,10 +147,7 @@ public final class NetworkRoutes {
                     : local.inspect(request));
   }
 
-  /**
-   * The response for a network of the swarm. If it is local to each node, details from this node's
-   * engine are added.
-   */
+  /** Describes a swarm network, with details from its backing network on this node, if any. */
   private CompletionStage<ApiResponse> here(
       ApiRequest request, Found<NetworkId, Network> found, SwarmView view) {
     ApiResponse ours = shown(request, found, view);
@@ -161,7 +161,7 @@ public final class NetworkRoutes {
             made -> spec.spans() ? detailed(request, ours, found, view, made) : made.orElse(ours));
   }
 
-  /** Adds who is in an overlay network. As in Docker, containers are those of this node. */
+  /** Adds an overlay's containers (as in Docker, only this node's), peers and services. */
   private static ApiResponse detailed(
       ApiRequest request,
       ApiResponse ours,
@@ -172,7 +172,7 @@ public final class NetworkRoutes {
       return ours;
     }
     OverlayDetails details = new OverlayDetails(view, found.id());
-    // Docker has objects for a network that is in use on this node, as ingress always is.
+    // Docker has {} instead of null here if the network is in use on this node, as ingress is.
     if (made.isPresent() || found.value().spec().ingress()) {
       shown.withObjectProperty("Containers");
       shown.withObjectProperty("Labels");
@@ -254,7 +254,7 @@ public final class NetworkRoutes {
     }
   }
 
-  /** Fails if the swarm already has a network with the name of a new network of the engine. */
+  /** Fails if a new engine network would have the name of a swarm network. */
   private CompletionStage<Boolean> requireFree(NetworkSpec spec) {
     String name = String.valueOf(spec.name());
     boolean taken =
@@ -324,7 +324,7 @@ public final class NetworkRoutes {
           .thenCompose(
               made -> {
                 if (made.isPresent() && gate.isWorker()) {
-                  gate.manager(); // Refuses in Swarm's words: only managers remove it.
+                  gate.manager(); // Throws Swarm's error: only managers may remove it.
                 }
                 return local.answer(request);
               });
@@ -350,7 +350,7 @@ public final class NetworkRoutes {
         .anyMatch(each -> each.getKey().value().startsWith(asked));
   }
 
-  /** Has the leader remove a network of the swarm. */
+  /** Returns the handler that removes a swarm network on the leader. */
   Handler removal() {
     return gate.leading(Mutations.ofObject(gate, EntityKind.NETWORK, NetworkRoutes::removeHere));
   }
@@ -368,10 +368,7 @@ public final class NetworkRoutes {
             });
   }
 
-  /**
-   * Finds the swarm's network to connect a container to; networks that every engine has are
-   * excluded.
-   */
+  /** Finds the swarm network to connect a container to, excluding the predefined ones. */
   Optional<Network> attached(String asked) {
     return swarm()
         .map(in -> in.view().current())

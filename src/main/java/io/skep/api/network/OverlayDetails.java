@@ -19,7 +19,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.UUID;
 
-/** Describes who is in an overlay network, for {@code docker network inspect}. */
+/** Describes the nodes and services in an overlay network, for {@code docker network inspect}. */
 final class OverlayDetails {
   private final String network;
   private final NetworkUpdate all;
@@ -59,8 +59,8 @@ final class OverlayDetails {
   }
 
   /**
-   * The services in the network, by name, with their tasks that take connections. As in Docker,
-   * plain containers are the tasks of a service without a name.
+   * The services in the network, by name, with their ready tasks. As in Docker, standalone
+   * containers are listed as the tasks of a service without a name.
    */
   ObjectNode services() {
     ObjectNode services = Json.object();
@@ -107,7 +107,7 @@ final class OverlayDetails {
     return shown;
   }
 
-  /** Only a task's node knows the engine's id of the endpoint; this one stands for it. */
+  /** Derives a stable placeholder id, because only the task's node knows the real endpoint id. */
   private String endpoint(TaskEndpoint task) {
     byte[] key = (task.id() + network).getBytes(StandardCharsets.UTF_8);
     String half = UUID.nameUUIDFromBytes(key).toString().replace("-", "");

@@ -14,15 +14,16 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
- * Turns the engine's description of a container into what Docker Swarm would show: the swarm's ids
- * and names of networks, no gateway network, and the aliases and name servers that the user gave.
+ * Converts the engine's description of a container to what Docker Swarm would show: the ids and
+ * names of swarm networks instead of their backing networks on the engine, no gateway network, and
+ * the aliases and name servers that the user gave.
  */
 final class ShownContainer {
   private ShownContainer() {}
 
   /**
-   * Moves an endpoint's aliases to where the engine stores them without answering for them: it
-   * knows only the containers of its own node.
+   * Moves an endpoint's aliases into a driver option, so that the engine stores them but does not
+   * resolve them, because it knows only the containers of its own node.
    */
   static void keepAliases(ObjectNode endpoint, List<String> aliases) {
     endpoint.remove("Aliases");
@@ -32,7 +33,7 @@ final class ShownContainer {
     }
   }
 
-  /** Returns the settings that a client would send to get an endpoint of the engine again. */
+  /** Returns the settings that a client would send to re-create an endpoint of the engine. */
   static ObjectNode settings(JsonNode endpoint) {
     ObjectNode settings = endpoint.deepCopy();
     settings.retain("IPAMConfig", "Links", "DriverOpts", "GwPriority");
@@ -40,11 +41,7 @@ final class ShownContainer {
     return settings;
   }
 
-  /**
-   * Converts a container, as inspected or as listed.
-   *
-   * @param made the networks that this node has made for the swarm
-   */
+  /** Converts an inspected or listed container in place, given this node's backing networks. */
   static void convert(ObjectNode container, List<Made> made) {
     if (container.at("/NetworkSettings/Networks") instanceof ObjectNode endpoints) {
       for (Made network : made) {
@@ -94,7 +91,7 @@ final class ShownContainer {
     }
   }
 
-  /** A container that is also in the local network of that name keeps the engine's name. */
+  /** Gives the endpoint the swarm's name, unless one of a local network has that name. */
   private static void rename(ObjectNode container, ObjectNode endpoints, Made network) {
     if (!endpoints.has(network.swarmName())) {
       endpoints.set(network.swarmName(), endpoints.remove(network.name()));

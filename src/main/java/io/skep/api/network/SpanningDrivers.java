@@ -9,16 +9,16 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /**
- * Refuses networks of plugins with a global scope, which would have to be the swarm's. An engine
- * tells a plugin's scope only when it is asked to create a network with it.
+ * Rejects networks of driver plugins with global (multi-host) scope, which the swarm does not
+ * support. An engine reveals a plugin's scope only when it is asked to create a network with it.
  */
 record SpanningDrivers(LocalNetworks local) {
   private static final int FAILED = 500;
   private static final String OUTSIDE = "This node is not a swarm manager";
 
   /**
-   * Creates a network on the engine. For such a plugin, some engines fail because they are in no
-   * swarm of their own. Others create the network, which is removed again.
+   * Creates a network on the engine. For a global-scope plugin, some engines fail because they are
+   * not in a Docker swarm; others create the network, which is then removed again.
    */
   CompletionStage<ApiResponse> create(ApiRequest request, String driver) {
     return local

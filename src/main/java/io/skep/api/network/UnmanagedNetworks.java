@@ -17,10 +17,7 @@ import org.jspecify.annotations.Nullable;
  * engine does not have.
  */
 record UnmanagedNetworks(Gate gate, LocalNetworks local) {
-  /**
-   * Wraps a handler that uses the swarm's networks; without the swarm's state, the engine answers
-   * alone.
-   */
+  /** Wraps a handler that needs the swarm's state, and falls back to the engine without it. */
   Handler orLocal(Handler handler) {
     return request ->
         isLocal(request)

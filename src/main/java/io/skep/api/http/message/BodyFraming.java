@@ -14,19 +14,13 @@ public sealed interface BodyFraming {
   /** The body ends when the peer closes the connection; for responses only. */
   record UntilClose() implements BodyFraming {}
 
-  /** No body. */
   BodyFraming NONE = new Length(0);
 
-  /** Determines the framing of a request's body. */
   static BodyFraming of(RequestHead head) throws MalformedMessageException {
     return declared(head.protocol(), head.headers(), NONE);
   }
 
-  /**
-   * Determines the framing of a response's body.
-   *
-   * @param method the method of the request
-   */
+  /** Determines the framing of the response to a request with this method. */
   static BodyFraming of(String method, ResponseHead head) throws MalformedMessageException {
     int status = head.status();
     if (method.equals("HEAD") || status / 100 == 1 || status == 204 || status == 304) {
@@ -35,7 +29,7 @@ public sealed interface BodyFraming {
     return declared(head.protocol(), head.headers(), new UntilClose());
   }
 
-  /** Refuses whatever the next reader of the message could understand in another way. */
+  /** Reads the framing headers, and rejects ambiguous ones, which allow request smuggling. */
   private static BodyFraming declared(String protocol, Headers headers, BodyFraming otherwise)
       throws MalformedMessageException {
     List<String> lengths = headers.values("Content-Length").distinct().toList();

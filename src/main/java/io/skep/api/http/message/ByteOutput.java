@@ -10,7 +10,6 @@ public interface ByteOutput {
   /** Writes all remaining bytes of the buffer; blocks as long as necessary. */
   void write(ByteBuffer bytes) throws IOException;
 
-  /** Writes a whole array. */
   default void write(byte[] bytes) throws IOException {
     write(ByteBuffer.wrap(bytes));
   }

@@ -5,12 +5,12 @@ import java.nio.ByteBuffer;
 import java.util.HexFormat;
 
 /**
- * Finds the end of a chunked body that arrives in pieces. Bodies are forwarded as they came, so it
- * accepts only the grammar of RFC 9112, section 7.1, on which all readers agree.
+ * Finds the end of a chunked body that arrives incrementally. Bodies are forwarded unchanged, so
+ * the scanner accepts only the strict grammar of RFC 9112, section 7.1, on which all parsers agree.
  */
 final class ChunkScanner {
 
-  /** A place in the body, with what may come there. */
+  /** The scanner's state, with a description of the expected input for error messages. */
   private enum At {
     SIZE_START("a chunk length"),
     SIZE("a chunk length, a semicolon or CRLF"),

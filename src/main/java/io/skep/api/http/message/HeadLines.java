@@ -28,8 +28,8 @@ final class HeadLines {
   }
 
   /**
-   * Writes a head. Its parts may hold what a client has sent in another encoding, so they must not
-   * be able to end a line.
+   * Renders a head. Its parts may hold decoded client input, so line breaks in them are rejected or
+   * replaced to prevent header injection.
    */
   static String render(String first, Headers headers) {
     if (!Syntax.isText(first)) {

@@ -9,14 +9,12 @@ import java.util.stream.Stream;
 /** The headers of a message in the order sent. Names are case-insensitive. */
 public record Headers(List<Header> all) {
 
-  /** No headers. */
   public static final Headers NONE = new Headers(List.of());
 
   public Headers {
     all = List.copyOf(all);
   }
 
-  /** A header line. */
   public record Header(String name, String value) {}
 
   /** The value of the first header with this name; empty if there is none. */
@@ -24,7 +22,6 @@ public record Headers(List<Header> all) {
     return values(name).findFirst();
   }
 
-  /** The values of all headers with this name. */
   public Stream<String> values(String name) {
     return all.stream().filter(header -> header.name().equalsIgnoreCase(name)).map(Header::value);
   }
@@ -47,7 +44,6 @@ public record Headers(List<Header> all) {
         .anyMatch(part -> part.trim().equalsIgnoreCase(token));
   }
 
-  /** Returns the headers with one more. */
   public Headers with(String name, String value) {
     return new Headers(Stream.concat(all.stream(), Stream.of(new Header(name, value))).toList());
   }

@@ -9,10 +9,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/** Reads the messages that arrive on a connection, one after the other. */
+/** Reads the HTTP/1 messages that arrive on a connection, one after the other. */
 public final class MessageInput {
 
-  /** Largest message head in bytes, the same as in Go. */
+  /** The same limit as in Go's HTTP server. */
   public static final int LARGEST_HEAD = 1 << 20;
 
   /** Short headers need much more memory than their bytes, so their number has a limit too. */
@@ -48,12 +48,10 @@ public final class MessageInput {
     return read >= 0;
   }
 
-  /** Reads the head of a request. */
   public RequestHead readRequest() throws IOException {
     return RequestHead.parse(readLines());
   }
 
-  /** Reads the head of a response. */
   public ResponseHead readResponse() throws IOException {
     return ResponseHead.parse(readLines());
   }
@@ -88,7 +86,7 @@ public final class MessageInput {
     }
   }
 
-  /** Copies a body unchanged, each piece as soon as it arrives. */
+  /** Copies a body unchanged, forwarding bytes as soon as they arrive. */
   public void copyBody(BodyFraming framing, ByteOutput to) throws IOException {
     switch (framing) {
       case BodyFraming.Length(long bytes) -> copyLength(bytes, to);
@@ -97,7 +95,7 @@ public final class MessageInput {
     }
   }
 
-  /** Copies a body unchanged, and before that its contents to a second output. */
+  /** Copies a body unchanged to {@code to}; its decoded contents go to {@code contents} first. */
   public void copyBody(BodyFraming framing, ByteOutput to, ByteOutput contents) throws IOException {
     if (framing instanceof BodyFraming.Chunked) {
       copyChunks(to, contents);
@@ -161,7 +159,7 @@ public final class MessageInput {
     }
   }
 
-  /** Blocks until there is data, which the caller takes from the buffer; empty at the end. */
+  /** Waits for data and returns the buffer to consume it from; empty at end of stream. */
   public Optional<ByteBuffer> readSome() throws IOException {
     return awaitBytes() ? Optional.of(buffer) : Optional.empty();
   }

@@ -27,7 +27,6 @@ public record RequestHead(String method, String target, String protocol, Headers
     return !text.isEmpty() && Syntax.isText(text) && text.indexOf('\t') < 0;
   }
 
-  /** Returns the same request with another target. */
   public RequestHead withTarget(String other) {
     return new RequestHead(method, other, protocol, headers);
   }
@@ -43,7 +42,6 @@ public record RequestHead(String method, String target, String protocol, Headers
         .getBytes(StandardCharsets.ISO_8859_1);
   }
 
-  /** Returns the same request with other headers. */
   public RequestHead withHeaders(Headers other) {
     return new RequestHead(method, target, protocol, other);
   }

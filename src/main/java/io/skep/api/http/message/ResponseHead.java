@@ -36,7 +36,6 @@ public record ResponseHead(String protocol, int status, String reason, Headers h
     return HeadLines.keepsAlive(protocol, headers);
   }
 
-  /** Returns the same response with other headers. */
   public ResponseHead withHeaders(Headers other) {
     return new ResponseHead(protocol, status, reason, other);
   }

@@ -3,7 +3,7 @@ package io.skep.api.http.message;
 import java.util.HexFormat;
 import java.util.function.IntPredicate;
 
-/** The characters that RFC 9110 allows in a message. Texts have one character for each byte. */
+/** The characters that RFC 9110 allows in an HTTP message. Strings hold one character per byte. */
 final class Syntax {
   private static final int DELETE = 0x7f;
   private static final int QUOTED = 100;
@@ -22,7 +22,7 @@ final class Syntax {
     return !text.isEmpty() && all(text, Syntax::isToken);
   }
 
-  /** Whether a character may be in a line: any but the controls, of which a tab is allowed. */
+  /** Whether a character may be in a line: anything but a control character other than tab. */
   static boolean isText(int each) {
     return each == '\t' || (each >= ' ' && each != DELETE);
   }
@@ -40,7 +40,7 @@ final class Syntax {
     return true;
   }
 
-  /** Returns the beginning of what a peer has sent, fit for an error message. */
+  /** Escapes and truncates a peer's input for use in an error message. */
   static String shown(String sent) {
     StringBuilder text = new StringBuilder();
     for (int at = 0; at < Math.min(sent.length(), QUOTED); at++) {
