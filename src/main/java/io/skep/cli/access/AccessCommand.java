@@ -31,7 +31,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/** {@code skep access}. */
+/** {@code skep access}: manages roles, grants, credentials and second-person approvals. */
 @Command(
     name = "access",
     description = {
@@ -166,7 +166,7 @@ public final class AccessCommand {
               description = "the directory for ca.pem, cert.pem and key.pem")
           Path folder) {
     try {
-      // Kept, so that the same request can be repeated after its approval.
+      // The signing request is saved, because an approval covers only an identical request.
       Path request = folder.resolve("request.pem");
       if (Files.notExists(folder.resolve("key.pem"))) {
         CertificateRequest fresh = CertificateRequest.create(new SecureRandom());
@@ -325,7 +325,7 @@ public final class AccessCommand {
     delete(options, "/approvals/", id);
   }
 
-  /** Who gets a credential, and for how long. */
+  /** The options that name the user of a new credential and its lifetime. */
   static final class Holder {
     @Parameters(paramLabel = "NAME", description = "the user to whom the credential is issued")
     String name = "";
@@ -367,7 +367,7 @@ public final class AccessCommand {
     }
   }
 
-  /** Sorts the fields, as an approval is for the same body. */
+  /** Posts the body with sorted fields, because an approval covers only an identical body. */
   private static JsonNode post(ApiClientOptions options, String path, Map<String, ?> body) {
     try (ApiClient api = options.connect()) {
       return api.post(PATH + path, PlainJson.MAPPER.valueToTree(new TreeMap<>(body)));

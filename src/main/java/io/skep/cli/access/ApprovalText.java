@@ -5,7 +5,7 @@ import io.skep.cli.output.Table;
 import java.io.PrintWriter;
 import java.util.List;
 
-/** Prints approvals, with a line for each entry that a request would change. */
+/** Prints requests for a second person's approval, with one line for each change they make. */
 final class ApprovalText {
   private ApprovalText() {}
 
@@ -33,7 +33,7 @@ final class ApprovalText {
     changes(approval).forEach(change -> out.println("  " + change));
   }
 
-  /** Returns the request without the changes, with which its one line ends. */
+  /** Returns the one-line summary of the request, without the list of changes at its end. */
   private static String request(JsonNode approval) {
     String line = approval.path("request").asText();
     String changes = String.join(", ", changes(approval));

@@ -54,7 +54,7 @@ public final class ContextCommand implements Callable<Integer> {
     String joined = user == null ? "" : admit(user, Path.of(host.getPath()));
     boolean exists = context("ls", "--quiet").lines().anyMatch(NAME::equals);
     context(exists ? "update" : "create", NAME, "--docker", "host=" + host);
-    // A confined docker command, as that of the snap, would fail from now on.
+    // Test before switching: a confined docker command, such as the snap's, cannot use the socket.
     docker("--context", NAME, "version");
     context("use", NAME);
     options.print(
@@ -67,7 +67,7 @@ public final class ContextCommand implements Callable<Integer> {
     return 0;
   }
 
-  /** Adds a user to the group of the socket, and returns the line that says so. */
+  /** Adds a user to the socket's group, and returns the message to print; empty for root. */
   private static String admit(String user, Path socket) throws IOException, InterruptedException {
     if (!System.getProperty("user.name").equals("root")) {
       throw new CommandFailed("--user: " + user + " (needs root; try it with sudo)");
@@ -84,7 +84,7 @@ public final class ContextCommand implements Callable<Integer> {
     return "%s is in the group %s from the next login on%n".formatted(user, group);
   }
 
-  /** Runs {@code docker context}, which alone knows the format of its files. */
+  /** Runs {@code docker context}, because Docker owns the format of the context files. */
   private String context(String... arguments) throws InterruptedException {
     return docker(Stream.concat(Stream.of("context"), Stream.of(arguments)).toArray(String[]::new));
   }

@@ -1,4 +1,4 @@
-/** Commands for users, roles and their connections. */
+/** The commands that manage access control and point a user's docker command at Skep. */
 @NullMarked
 package io.skep.cli.access;
 

@@ -15,7 +15,11 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
-/** The options of the commands that can read an archive in place of a swarm. */
+/**
+ * The options of the commands that can read an archive instead of a swarm. An archive is a
+ * directory of encrypted files (pieces), each with a range of old events. A moment is an event
+ * index or an RFC 3339 time, as {@link PastMoment} returns it.
+ */
 final class ArchiveOptions {
   @Option(
       names = "--archive",
@@ -29,7 +33,7 @@ final class ArchiveOptions {
       description = "with --archive: a file with its secret key")
   @Nullable Path keyFile;
 
-  /** Returns the archive; empty if none was named. */
+  /** Opens the archive; empty if {@code --archive} was not given. */
   Optional<Archive> open() {
     if ((directory == null) != (keyFile == null)) {
       throw new CommandFailed(
@@ -57,7 +61,7 @@ final class ArchiveOptions {
         : String.valueOf(e.getMessage());
   }
 
-  /** Returns the pieces of an archive in order, and names those left out; throws if it has none. */
+  /** Returns the pieces in order, and warns of overlapping ones. Throws if there are none. */
   static List<Piece> chain(Archive archive, PrintWriter err) {
     List<Piece> chain = archive.chain();
     if (chain.isEmpty()) {
@@ -77,33 +81,31 @@ final class ArchiveOptions {
     return chain;
   }
 
-  /** Returns the error for a moment after the last piece. */
   static CommandFailed after(Piece last, String moment) {
     return new CommandFailed(
         "%s is after the archive (expected: up to event %d of %s; the swarm has the rest)"
             .formatted(moment, last.last(), last.time()));
   }
 
-  /** Whether a piece ends before a moment in one of the forms of {@link PastMoment}. */
   static boolean endsBefore(Piece piece, String moment) {
     return isBefore(piece.last(), piece.time(), moment);
   }
 
-  /** The same for any event. */
+  /** Whether the event with this index and time is before the moment. */
   static boolean isBefore(long index, Instant time, String moment) {
     return index(moment)
         .map(other -> index < other)
         .orElseGet(() -> time.isBefore(Instant.parse(moment)));
   }
 
-  /** Returns the event that a moment names; empty if it is a time. */
+  /** Returns the event index that a moment names; empty if the moment is a time. */
   static Optional<Long> index(String moment) {
     return Optional.of(moment.replaceFirst("^event:", ""))
         .filter(text -> text.matches("[0-9]{1,19}"))
         .map(Long::valueOf);
   }
 
-  /** Says which events are missing before a piece, given the last one before it; empty if none. */
+  /** Describes the events missing between index {@code last} and the next piece; empty if none. */
   static Optional<String> gap(long last, Piece next) {
     return Optional.of("no piece has the events " + (last + 1) + " to " + (next.first() - 1))
         .filter(_ -> last + 1 < next.first());

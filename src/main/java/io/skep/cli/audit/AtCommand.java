@@ -21,7 +21,7 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/** {@code skep at}: runs a command that sees the swarm as it was. */
+/** {@code skep at}: runs a command against a past state, from a manager or an archive file. */
 @Command(
     name = "at",
     description = {
@@ -60,11 +60,12 @@ public final class AtCommand implements Callable<Integer> {
       if (served.index() < piece.first() && ArchiveOptions.index(moment).isEmpty()) {
         requireNoGap(archive, piece);
       }
-      // The moment is the present of that server, so all of skep's reads work there.
+      // That moment is this server's current state, so every read command works without SKEP_AS_OF.
       return run(served.endpoint(), Long.toString(served.index()), Map.of());
     }
   }
 
+  /** Returns the archive file (piece) that covers the given event index or time. */
   private Piece pieceOf(Archive archive, String moment) {
     List<Piece> chain = ArchiveOptions.chain(archive, spec.commandLine().getErr());
     Piece piece =

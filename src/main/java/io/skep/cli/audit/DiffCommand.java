@@ -18,7 +18,7 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
-/** {@code skep diff}: shows what differs between two moments of the swarm. */
+/** {@code skep diff}: shows how the swarm's state differs between two points in time. */
 @Command(
     name = "diff",
     description =

@@ -10,13 +10,13 @@ import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** The lines of {@code skep why} about the domains of a service or a stack. */
+/** Prints the part of {@code skep why} about the HTTPS domains of a service or a stack. */
 final class DomainLines {
   private static final Pattern SUBJECT = Pattern.compile("(service|stack|deployment) (\\S+).*");
 
   private DomainLines() {}
 
-  /** Prints each domain with its certificate, unless the story is about the past. */
+  /** Prints each domain with its certificate's status. Prints nothing under {@code skep at}. */
   static void afterWhy(PrintWriter out, ApiClient api, JsonNode story) {
     Matcher subject = SUBJECT.matcher(story.path("subject").asText());
     if (!subject.matches() || !System.getenv().getOrDefault(PastMoment.VARIABLE, "").isEmpty()) {
@@ -27,7 +27,7 @@ final class DomainLines {
     try {
       answer = api.get("/skep/v1/domains?" + kind + "=" + UrlText.encode(subject.group(2)));
     } catch (CommandFailed _) {
-      return; // A manager of an earlier release, or one without a leader.
+      return; // The manager runs an older release, or has no leader.
     }
     for (JsonNode site : answer.path("domains")) {
       out.printf(

@@ -134,7 +134,7 @@ public final class ExportCommand implements Callable<Integer> {
     }
   }
 
-  /** An export breaks off if the events that it is about to read move to the archive. */
+  /** Retries an export that is cut off, as happens when its events move to the archive. */
   private Verified saveAheadOfArchive(Path place) throws IOException {
     for (int attempt = 1; ; attempt++) {
       try {
@@ -165,7 +165,6 @@ public final class ExportCommand implements Callable<Integer> {
     }
   }
 
-  /** Writes all that is read to a second place. */
   private static final class Copying extends FilterInputStream {
     private final OutputStream copy;
 

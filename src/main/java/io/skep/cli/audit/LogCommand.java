@@ -36,16 +36,13 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
-/** {@code skep log}: shows the events of the swarm in order, and new ones as they happen. */
+/** {@code skep log}: prints or follows the swarm's events, from a manager or an archive. */
 @Command(
     name = "log",
     description = "Show the swarm's events in order: when, who, and what changed.")
 public final class LogCommand implements Callable<Integer> {
 
-  /**
-   * With {@code --follow}: how long to wait for a daemon that went away, and the pause between
-   * attempts.
-   */
+  /** How long {@code --follow} keeps trying to reach a daemon that is unavailable. */
   private static final Duration PATIENCE = Duration.ofMinutes(1);
 
   private static final Duration RETRY = Duration.ofMillis(500);
@@ -122,13 +119,13 @@ public final class LogCommand implements Callable<Integer> {
 
   private final Clock clock = Clock.system(ZoneId.systemDefault());
 
-  /** A duration ago means the same when the command connects again. */
+  /** Fixed at the start, so that "10m ago" means the same time after a reconnect. */
   private final Clock begun = Clock.fixed(clock.instant(), clock.getZone());
 
   private boolean anythingRead;
   private boolean anythingMatched;
 
-  /** The last lines so far, while the tail is being looked for; else null. */
+  /** The last lines read while searching for the {@code --tail} events; null otherwise. */
   private @Nullable Deque<String> held;
 
   @Override
@@ -153,9 +150,7 @@ public final class LogCommand implements Callable<Integer> {
     return exit;
   }
 
-  /**
-   * Reads each piece that may have wanted events, and goes on after one that is missing or damaged.
-   */
+  /** Reads the archive's files (pieces). Skips a missing or damaged one, and then returns 1. */
   private int readArchive(Archive archive) {
     if (follow) {
       throw new CommandFailed(
@@ -206,6 +201,7 @@ public final class LogCommand implements Callable<Integer> {
     return Optional.empty();
   }
 
+  /** Prints the problem, if there is one, and returns true if there is none. */
   private boolean isFine(Optional<String> problem) {
     problem.ifPresent(
         words -> spec.commandLine().getErr().println("skep: " + PlainText.line(words)));
@@ -243,11 +239,11 @@ public final class LogCommand implements Callable<Integer> {
     return 0;
   }
 
-  /** Reads ever longer ends of the log until one has enough events; returns where that begins. */
+  /** Reads ever longer suffixes of the log until one has enough matches; returns its start. */
   private long readTail(ApiClient apiClient, Deque<String> lines) {
     long least = after;
     int wanted = Integer.parseInt(tail);
-    // For these two options, the daemon knows best where to begin.
+    // With --since or --request, the daemon finds the start itself, so one read is enough.
     long last = since == null && request == null ? lastIndex(apiClient) : 0;
     for (long length = wanted + 1L; ; length *= 16) {
       long first = Math.max(least, last - length);
@@ -260,7 +256,7 @@ public final class LogCommand implements Callable<Integer> {
     }
   }
 
-  /** Returns 0 if the manager does not say, as one without a leader or of an earlier release. */
+  /** Returns the last event's index; 0 if the manager has no leader or runs an older release. */
   private static long lastIndex(ApiClient apiClient) {
     try {
       return apiClient.get("/skep/v1/retention").path("last").asLong();
@@ -269,7 +265,7 @@ public final class LogCommand implements Callable<Integer> {
     }
   }
 
-  /** Prints the tail, and returns whether one was asked for. */
+  /** Prints the buffered tail, and returns whether {@code --tail} was given. */
   private boolean printHeld() {
     if (held == null) {
       return false;
@@ -285,7 +281,7 @@ public final class LogCommand implements Callable<Integer> {
             || !ArchiveOptions.isBefore(end.index(), end.time(), PastMoment.since(since, begun)));
   }
 
-  /** Returns the ids of the requests of a stack's command, or else the id itself. */
+  /** Expands the ID of a stack command (with "@") to its request IDs; keeps other IDs. */
   private static String parts(ApiClient apiClient, String id) {
     return id.indexOf('@') < 0
         ? id
@@ -298,8 +294,7 @@ public final class LogCommand implements Callable<Integer> {
   }
 
   /**
-   * Reads until the stream ends, and remembers the last event, so that the next call continues
-   * after it.
+   * Reads until the stream ends, and advances {@code after} so that the next call resumes there.
    */
   private void read(ApiClient apiClient) {
     try (Response response = apiClient.open(reveal.in(path()))) {

@@ -10,11 +10,11 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Asks a manager when an event happened. */
+/** Looks up the time of an event on a manager. */
 final class LoggedTimes {
   private LoggedTimes() {}
 
-  /** Returns the time of an event; throws {@link CommandFailed} if there is no such event. */
+  /** Throws {@link CommandFailed} if there is no event with this index. */
   static Instant of(ApiClient apiClient, long index) throws IOException {
     List<String> found = new ArrayList<>();
     try (Response response =

@@ -65,7 +65,7 @@ public final class OutputCommand implements Callable<Integer> {
   }
 
   private JsonNode kept(ApiClient apiClient) {
-    boolean isTaskName = id.indexOf('.') > 0; // The names of services have no dots.
+    boolean isTaskName = id.indexOf('.') > 0; // Service names contain no dots.
     String service = isTaskName ? id.substring(0, id.indexOf('.')) : id;
     try {
       JsonNode kept = apiClient.get(OutputLines.path(UrlText.encode(service)));
@@ -78,7 +78,10 @@ public final class OutputCommand implements Callable<Integer> {
     }
   }
 
-  /** Takes the place of a task as a slot, a hostname or a node's id, and then the task's id. */
+  /**
+   * Whether the argument names this task. Its form is {@code SERVICE.POSITION[.TASK_ID]}, where the
+   * position is a slot number, or for a task without a slot a node ID, a hostname or 0.
+   */
   private boolean isNamed(JsonNode task) {
     String[] own = task.path("name").asText().split("\\.", 3);
     String asked = id.substring(id.indexOf('.') + 1).replaceFirst(" \\((\\w+)\\)$", ".$1");
@@ -94,6 +97,7 @@ public final class OutputCommand implements Callable<Integer> {
                                 asked.substring(place.length() + 1).replaceFirst("@.*", ""))));
   }
 
+  /** Fetches the output for an argument that is not a service, by resolving it with "why". */
   private JsonNode ofTask(ApiClient apiClient) {
     JsonNode story;
     try {

@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** Adds the last output of failed tasks to other answers. */
+/** Prints the part of {@code skep why} that shows the last output of a failed task. */
 final class OutputLines {
   private static final int IN_WHY = 10;
   private static final int OF_EARLIER = 3;
@@ -25,8 +25,9 @@ final class OutputLines {
   }
 
   /**
-   * Adds to an answer of {@code why} the output of the first task that it is about, or for a
-   * service that of its latest failure. The answer stands even if there is none to get.
+   * Prints the output of the first task that the explanation is about, or for a service that of its
+   * latest failure. Does not throw if the output cannot be fetched, because the explanation is
+   * useful without it.
    */
   static void afterWhy(PrintWriter out, ApiClient apiClient, JsonNode story) {
     boolean ofDeployment = story.has("deployment");
@@ -37,7 +38,7 @@ final class OutputLines {
         (story.path("state").asText() + story.path("reason"))
             .matches("(?s)failed.*|.*(non-zero exit|out of memory|health check).*");
     String access = story.path("output").asText("readable");
-    if (!access.equals("readable")) { // Asking would leave a refusal in the log.
+    if (!access.equals("readable")) { // A denied request would be recorded in the event log.
       if (failed && access.equals("denied")) {
         out.println("  Last output: " + NO_RIGHT);
       }
@@ -92,7 +93,7 @@ final class OutputLines {
         .or(() -> tasks.valueStream().filter(_ -> ofService).findFirst());
   }
 
-  /** Whether the verdict is about something else, for whose cause this would be taken. */
+  /** Whether the task's failure is unrelated to the reported problem, and so may mislead. */
   private static boolean isEarlier(JsonNode story, JsonNode task, boolean failed) {
     String reason = story.path("reason").asText();
     boolean hasEndedAlike =

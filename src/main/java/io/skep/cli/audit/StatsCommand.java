@@ -24,7 +24,7 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
-/** {@code skep stats}: shows how well services ran, by week. */
+/** {@code skep stats}: shows the availability, restarts and updates of services, by week. */
 @Command(
     name = "stats",
     description = {
@@ -71,7 +71,7 @@ public final class StatsCommand implements Callable<Integer> {
 
   @Override
   public Integer call() {
-    // Without a limit for the answer, as reading years of events takes longer than other requests.
+    // No read timeout, because the manager may have to read years of events.
     try (ApiClient apiClient = apiClientOptions.stream()) {
       JsonNode answer = apiClient.get(path());
       PrintWriter out = spec.commandLine().getOut();
@@ -126,7 +126,7 @@ public final class StatsCommand implements Callable<Integer> {
         recovery(week));
   }
 
-  /** Rounds down, so that 100 % means always. */
+  /** Formats a fraction as a percentage, rounded down so that 100 % means no downtime at all. */
   static String percent(JsonNode share) {
     return share.isMissingNode()
         ? "-"
@@ -148,7 +148,7 @@ public final class StatsCommand implements Callable<Integer> {
     return words.isEmpty() ? "-" : String.join(", ", words);
   }
 
-  /** Returns the two largest units: {@code 4.2s}, {@code 3m10s}, {@code 2d5h}. */
+  /** Formats a duration in its two largest units: {@code 4.2s}, {@code 3m10s}, {@code 2d5h}. */
   static String duration(double seconds) {
     Duration whole = Duration.ofSeconds(Math.round(seconds));
     if (whole.toMinutes() == 0) {

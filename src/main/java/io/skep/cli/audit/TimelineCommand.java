@@ -37,10 +37,7 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
-/**
- * {@code skep timeline}: shows what happened around a moment. Each event is below the one that
- * caused it.
- */
+/** {@code skep timeline}: shows the events around a point in time, each below its cause. */
 @Command(
     name = "timeline",
     description = {
@@ -51,7 +48,7 @@ public final class TimelineCommand implements Callable<Integer> {
   private static final Duration DAY = Duration.ofDays(1);
   private static final String EVENT = "event:";
 
-  /** How many levels are indented; a task that fails again and again makes thousands. */
+  /** Limits indentation, because a crash-looping task makes a chain of thousands of causes. */
   private static final int DEEPEST = 10;
 
   @Mixin private final ApiClientOptions apiClientOptions = new ApiClientOptions();
@@ -108,7 +105,7 @@ public final class TimelineCommand implements Callable<Integer> {
     }
   }
 
-  /** A number without a unit is in seconds. */
+  /** Parses the duration of an option. A number without a unit is in seconds. */
   private static Duration length(String option, String text) {
     if (text.matches("-?[0-9]{1,10}")) {
       return Duration.ofSeconds(Long.parseLong(text));
@@ -145,11 +142,12 @@ public final class TimelineCommand implements Callable<Integer> {
     return Instant.parse(last.get());
   }
 
-  /** Whether a summary is the change of a state for the worse; that of a spec never is. */
+  /** Whether an event's summary reports a change to a failure state, such as failed or down. */
   public static boolean isFailure(String what) {
     return what.matches("\\w+ -> (failed|rejected|orphaned|down|(rollback_)?paused)\\b.*");
   }
 
+  /** Reads the events in a time range. {@code told=true} adds a readable summary to each. */
   private void read(ApiClient apiClient, Instant from, Instant to, Consumer<JsonNode> each)
       throws IOException {
     StringBuilder path =
@@ -165,7 +163,7 @@ public final class TimelineCommand implements Callable<Integer> {
     }
   }
 
-  /** Arranges events below their causes; those without one among them stay in order. */
+  /** Formats the events as a tree. Events whose cause is not in the list are the roots. */
   public static List<String> lines(List<JsonNode> events) {
     Map<Long, JsonNode> known = new TreeMap<>();
     events.forEach(event -> known.put(event.path("index").asLong(), event));
@@ -182,7 +180,7 @@ public final class TimelineCommand implements Callable<Integer> {
           }
         });
     List<String> lines = new ArrayList<>();
-    // Not recursive, as the chain of a task that fails again and again is too long for the stack.
+    // Iterative, because the chain of a crash-looping task would overflow the stack.
     Deque<Place> next = new ArrayDeque<>();
     first.forEach(index -> next.add(new Place(index, 0)));
     while (!next.isEmpty()) {

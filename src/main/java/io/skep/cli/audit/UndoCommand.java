@@ -33,7 +33,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/** {@code skep undo}: takes back what earlier commands changed. */
+/** {@code skep undo}: reverts the changes of earlier requests. */
 @Command(
     name = "undo",
     description = {
@@ -80,7 +80,7 @@ public final class UndoCommand implements Callable<Integer> {
 
   private int list(ApiClient apiClient) throws IOException {
     String since = Long.toString(System.currentTimeMillis() / 1000 - 24 * 3600);
-    // What is in the archive cannot be taken back.
+    // Archived events cannot be undone.
     long after = ArchiveEnd.of(apiClient).map(ArchiveEnd::index).orElse(0L);
     String path =
         "/skep/v1/events?commands=true&told=true&since="
@@ -106,7 +106,7 @@ public final class UndoCommand implements Callable<Integer> {
       return apiClient.get("/skep/v1/undo?since=" + since).path("stacks");
     } catch (CommandFailed e) {
       if (e.status() == BAD_REQUEST) {
-        return MissingNode.getInstance(); // A daemon of an earlier release.
+        return MissingNode.getInstance(); // The daemon runs an older release.
       }
       throw e;
     }
@@ -170,7 +170,7 @@ public final class UndoCommand implements Callable<Integer> {
             changed.isEmpty() ? "" : ": " + changed);
   }
 
-  /** Sends the requests. Those after a new object name it by its new id. */
+  /** Sends each step's request. A re-created object gets a new ID, which later steps then use. */
   private static void run(ApiClient apiClient, JsonNode steps) throws IOException {
     Map<String, String> renewed = new HashMap<>();
     for (JsonNode step : steps) {

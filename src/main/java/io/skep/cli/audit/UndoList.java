@@ -12,7 +12,11 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Set;
 
-/** The lines of {@code skep undo}: one for each request, or for all of one command for a stack. */
+/**
+ * The list of undoable requests that {@code skep undo} prints, built from events. The requests of
+ * one stack command, such as {@code docker stack deploy}, share a line. An event's {@code told}
+ * field is its readable summary.
+ */
 final class UndoList {
   private static final int LONGEST = 160;
   private static final int NOT_FOUND = 404;
@@ -24,7 +28,6 @@ final class UndoList {
   private final Map<String, String> stateOfDeployment = new HashMap<>();
   private final ArrayNode lines = PlainJson.MAPPER.createArrayNode();
 
-  /** Creates an empty list that knows the commands for stacks, and the deployments. */
   UndoList(JsonNode commands, JsonNode deployments) {
     deployments.forEach(
         each -> stateOfDeployment.put(each.path("id").asText(), each.path("state").asText()));
@@ -35,7 +38,7 @@ final class UndoList {
     }
   }
 
-  /** Returns the deployments; none for a daemon of a release without them. */
+  /** Returns the deployments; none if the daemon's release predates them. */
   static JsonNode deployments(ApiClient apiClient) {
     try {
       return apiClient.get("/skep/v1/deployments");
@@ -56,11 +59,11 @@ final class UndoList {
           .put("change", event.at("/told/what").asText().replaceFirst("^started", what));
     }
     if (event.path("cause").asText().matches("\\S+ skep deploy( rollback)?")) {
-      return; // Its deployment has a line.
+      return; // The deployment itself has a line.
     }
     if (!UNDOABLE.contains(event.path("kind").asText())
         || event.at("/data/automatic/kind").asText().matches("RUN|SCALING|REBALANCE")) {
-      return; // These cannot be taken back, and would bury the others.
+      return; // These events cannot be undone, and would crowd out the others.
     }
     String request = event.path("cause").asText().replaceFirst("^command:", "").split(" ", 2)[0];
     String subject = event.at("/told/subject").asText();
@@ -98,7 +101,7 @@ final class UndoList {
     return lines;
   }
 
-  /** Returns the lines with their changes cut, as a deploy may have hundreds. */
+  /** Returns the lines with long changes truncated, because one deploy may make hundreds. */
   JsonNode brief() {
     ArrayNode brief = lines.deepCopy();
     for (JsonNode line : brief) {

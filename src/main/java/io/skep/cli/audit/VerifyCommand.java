@@ -35,7 +35,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/** {@code skep verify}: checks an export, an archive or both without the swarm. */
+/** {@code skep verify}: checks an export or an archive offline against signed checkpoints. */
 @Command(
     name = "verify",
     description = {
@@ -195,7 +195,7 @@ public final class VerifyCommand implements Callable<Integer> {
     }
   }
 
-  /** Names the first event that differs from the other export, if there is one. */
+  /** Returns an error suffix with the first event that differs from {@code --against}, or "". */
   private String comparison(Path file) {
     Path other = old;
     try {
@@ -209,7 +209,7 @@ public final class VerifyCommand implements Callable<Integer> {
         }
       }
     } catch (IOException | ForgedException unreadable) {
-      return ""; // What is wrong was already found.
+      return ""; // The comparison only adds detail to an error that is reported anyway.
     }
     return "";
   }

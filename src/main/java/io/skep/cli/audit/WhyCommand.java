@@ -91,7 +91,7 @@ public final class WhyCommand implements Callable<Integer> {
     String reason = story.path("reason").asText().replace('\n', ' ');
     String fault = story.at("/health/reason").asText().replace('\n', ' ');
     if (TROUBLED.contains(state) && !reason.contains(fault)) {
-      reason = fault + "; " + reason; // A daemon of an earlier release.
+      reason = fault + "; " + reason; // An older daemon omits the health problem.
     } else if (reason.isEmpty() && verdict.equals("healthy")) {
       reason = "it is healthy";
     }
@@ -113,6 +113,7 @@ public final class WhyCommand implements Callable<Integer> {
         throw NoLeader.advised(e);
       }
       String said = String.valueOf(e.getMessage());
+      // Keep the daemon's remark that part of the history is no longer retained.
       String lost = said.contains(" (what ") ? said.substring(said.lastIndexOf(" (what ")) : "";
       String hint =
           id.matches("[0-9a-z]{8}-[0-9]+")

@@ -31,7 +31,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/** {@code skep backup}. */
+/** {@code skep backup}: saves the swarm's events, secrets and keys in an age-encrypted file. */
 @Command(
     name = "backup",
     description = {
@@ -108,7 +108,7 @@ public final class BackupCommand implements Callable<Integer> {
           .put("file", saved.file().toString())
           .put("events", Long.parseLong(String.valueOf(response.getHeader("X-Skep-Events"))))
           .put("stale", stale);
-      // The key comes first: whatever fails later, the backup must not be left without it.
+      // Print the key first, so that no later failure leaves a backup that nobody can decrypt.
       options.print(spec, result, out -> print(result, out));
       if (result.has("key") && System.out.checkError()) {
         target.discard(saved);
@@ -128,14 +128,14 @@ public final class BackupCommand implements Callable<Integer> {
     }
   }
 
-  /** Notes the success for later checks. The backup is whole even if that fails. */
+  /** Records the success for later mount and health checks. A failure here is only a warning. */
   private void report(ApiClient api, BackupMounts mounts, BackupPlace target) {
     PrintWriter err = spec.commandLine().getErr();
     mounts.remember(target.directory(), err);
     try {
       api.send(Request.Method.POST, "/skep/v1/backup/saved", "{}", Map.of()).close();
     } catch (CommandFailed e) {
-      // Daemons before 0.5.0 lack the route.
+      // Daemons before 0.5.0 do not have this route.
       if (e.status() != 404) {
         err.println("skep: warning: 'skep health' will not count this backup: " + e.getMessage());
       }
@@ -163,7 +163,7 @@ public final class BackupCommand implements Callable<Integer> {
     return hasNewKey || keep != null ? Kind.SINGLE : Kind.ROUTINE;
   }
 
-  /** The standard output may be a key file, so this goes to the standard error. */
+  /** Prints warnings to standard error, because standard output may be redirected to a key file. */
   private void warn(boolean stale, @Nullable Path earlier) {
     PrintWriter err = spec.commandLine().getErr();
     if (stale) {
@@ -180,7 +180,7 @@ public final class BackupCommand implements Callable<Integer> {
     err.flush();
   }
 
-  /** The output is a key file, as age-keygen writes it. */
+  /** Prints the result in the format of an age-keygen key file. */
   private static void print(JsonNode result, PrintWriter out) {
     out.printf(
         "# %d events saved in %s%n", result.path("events").asLong(), result.path("file").asText());

@@ -15,15 +15,16 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Remembers on which mount each directory was when a backup or export was last saved there. If that
- * mount goes away, the same path leads to the disk below it, where a file would be saved unnoticed.
+ * Remembers which mount each directory was on when a backup or export was last saved there. If that
+ * mount goes away, the same path leads to the underlying disk, where a file would be saved
+ * unnoticed.
  *
- * @param file has a line for each directory, with a tab and its mount point
+ * @param file has one line per directory: its path, a tab and its mount point
  */
 public record BackupMounts(Path file) {
   private static final int MAX_DIRECTORIES = 100;
 
-  /** Returns those of the current user. */
+  /** Returns the record in the current user's XDG state directory. */
   public static BackupMounts ofUser() {
     String state = Objects.requireNonNullElse(System.getenv("XDG_STATE_HOME"), "");
     String home =
@@ -33,7 +34,7 @@ public record BackupMounts(Path file) {
             .resolve("skep/backup-mounts"));
   }
 
-  /** Throws {@link CommandFailed} if the mount that the directory was on is not there. */
+  /** Throws {@link CommandFailed} if the mount that the directory was last on is missing. */
   public void requireMounted(Path directory) throws IOException {
     Path now = mountPoint(directory);
     for (String line : lines()) {
@@ -50,7 +51,7 @@ public record BackupMounts(Path file) {
     }
   }
 
-  /** Remembers the present mount of a directory. */
+  /** Records the directory's current mount. A failure only prints a warning. */
   public void remember(Path directory, PrintWriter warnings) {
     try {
       remember(directory);
@@ -85,7 +86,7 @@ public record BackupMounts(Path file) {
         : List.of();
   }
 
-  /** Returns the highest directory above this one that is on the same device. */
+  /** Returns the topmost ancestor of the directory that is on the same device. */
   private static Path mountPoint(Path directory) throws IOException {
     Path mount = directory.toRealPath();
     Object device = Files.getAttribute(mount, "unix:dev");

@@ -19,9 +19,9 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** The file or directory that a backup is saved in, and the earlier backups there. */
+/** The file or directory that a backup is saved to, and the rotation of earlier backups there. */
 final class BackupPlace {
-  /** Ends the name of the backup that a routine one has replaced. */
+  /** The suffix given to the backup that a {@link Kind#ROUTINE} backup replaces. */
   static final String PREVIOUS = ".previous";
 
   private static final DateTimeFormatter TIME =
@@ -33,24 +33,23 @@ final class BackupPlace {
   private final Path folder;
   private final boolean isFolder;
 
-  /** What kind of backup is saved. */
   enum Kind {
-    /** A later one is for the same keys and contains it, so one earlier backup is enough. */
+    /** Supersedes earlier backups for the same keys, so only the previous one is retained. */
     ROUTINE,
-    /** It replaces no other. */
+    /** Replaces no earlier backup. */
     SINGLE,
-    /** It may lack events, so it replaces no other and does not count among those to keep. */
+    /** May be missing events, so it replaces no earlier backup and does not count for --keep. */
     STALE
   }
 
   /**
-   * Where the backups are.
+   * The result of saving a backup.
    *
-   * @param earlier the new name of the file that was there; null if there was none
+   * @param earlier the new path of the file that had this name before; null if there was none
    */
   record Saved(Path file, @Nullable Path earlier) {}
 
-  /** Throws {@link CommandFailed} if no backup can be saved there. */
+  /** Throws {@link CommandFailed} if the path is a special file or its directory does not exist. */
   BackupPlace(Path place) {
     this.place = place.toAbsolutePath();
     this.isFolder = Files.isDirectory(place);
@@ -63,7 +62,7 @@ final class BackupPlace {
     }
   }
 
-  /** Saves a backup. No earlier one is deleted until it has been read back under its name. */
+  /** Saves a backup. No earlier one is deleted until the new one has been read back. */
   Saved save(InputStream backup, Kind kind, Instant now) throws IOException {
     Path file = isFolder ? unused("skep-", now, kind == Kind.STALE ? ".stale.age" : ".age") : place;
     try (AtomicFile next = AtomicFile.openForUser(file)) {
@@ -85,7 +84,7 @@ final class BackupPlace {
     Instant written = Files.getLastModifiedTime(place).toInstant();
     Path aside = unused(place.getFileName() + ".", written, isBackup ? "" : ".replaced");
     try {
-      // Unlike a move, this leaves no moment in which the name has no backup.
+      // A hard link, unlike a move, keeps a backup under the original name at all times.
       return Files.createLink(aside, place);
     } catch (FileSystemException | UnsupportedOperationException withoutLinks) {
       return Files.move(place, aside);
@@ -106,7 +105,7 @@ final class BackupPlace {
         .orElseThrow();
   }
 
-  /** Deletes a backup that was just saved, and gives its name back to the earlier file. */
+  /** Deletes a backup that was just saved, and restores the earlier file's name. */
   void discard(Saved saved) throws IOException {
     if (saved.earlier() == null) {
       Files.delete(saved.file());
@@ -115,14 +114,13 @@ final class BackupPlace {
     }
   }
 
-  /** Returns the directory in which the backup is saved. */
   Path directory() {
     return folder;
   }
 
   /**
-   * Deletes all but so many backups. The new one stays even if the clock has gone back. An empty
-   * file is no backup, and so does not count among those to keep.
+   * Deletes all but the newest {@code keep} backups. The one just saved stays even if the clock has
+   * gone back. Empty files are not counted.
    */
   void prune(Saved saved, int keep) throws IOException {
     Pattern names =

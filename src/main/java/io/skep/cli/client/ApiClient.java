@@ -44,7 +44,7 @@ public final class ApiClient implements AutoCloseable {
   private static final Duration CONNECT_LIMIT = Duration.ofSeconds(10);
   private static final Duration ANSWER_LIMIT = Duration.ofSeconds(60);
 
-  /** An SSH server allows ten sessions in a connection unless it is set up otherwise. */
+  /** Stays below an SSH server's default limit of ten sessions per connection. */
   private static final int MOST_SESSIONS = 6;
 
   private final Endpoint host;
@@ -73,12 +73,12 @@ public final class ApiClient implements AutoCloseable {
         .build();
   }
 
-  /** Creates a client for complete responses. */
+  /** Creates a client with a read timeout, for responses that are not streamed. */
   public static ApiClient at(Endpoint host) {
     return new ApiClient(host, ANSWER_LIMIT);
   }
 
-  /** The same for an address, with the certificates and the token that these variables name. */
+  /** Creates a client with the certificates and token that the environment names. */
   public static ApiClient at(URI host, Map<String, String> environment) {
     return at(Endpoint.at(host.toString(), environment));
   }
@@ -88,18 +88,18 @@ public final class ApiClient implements AutoCloseable {
     return new ApiClient(host, Duration.ZERO);
   }
 
-  /** Has the messages of this client speak of a Docker Engine, and returns it. */
+  /** Makes error messages name the Docker Engine instead of the Skep daemon. */
   public ApiClient ofEngine() {
     isEngine = true;
     return this;
   }
 
-  /** Accepts outdated responses from now on; the listener hears why one may be outdated. */
+  /** Accepts stale responses from now on; the listener receives the reason for each. */
   public void allowStale(Consumer<String> listener) {
     onStale = listener;
   }
 
-  /** Prints a note if the responses so far said that earlier objects had the name asked for. */
+  /** Prints a note if a response reported that earlier objects had the same name. */
   public void noteNamesakes(String name, PrintWriter err) {
     if (!earlierIds.isEmpty()) {
       err.println(
@@ -109,14 +109,13 @@ public final class ApiClient implements AutoCloseable {
     }
   }
 
-  /** Sends a GET request and returns the JSON of the response. */
   public JsonNode get(String path) {
     return read(path, JsonTrees::read);
   }
 
   /**
-   * Sends a GET request and passes on the elements of the first array in the response, one by one,
-   * since together they may not fit into the heap.
+   * Sends a GET request and passes each element of the response's first array to the consumer,
+   * because the whole array may not fit in the heap.
    */
   public void forEach(String path, Consumer<JsonNode> consumer) {
     var _ =
@@ -166,10 +165,7 @@ public final class ApiClient implements AutoCloseable {
     }
   }
 
-  /**
-   * Sends a GET request and returns the JSON of the response, whatever its status, if it has this
-   * field. Otherwise the same as {@link #get(String)}.
-   */
+  /** Like {@link #get(String)}, but returns JSON that has this field whatever the status. */
   public JsonNode get(String path, String field) {
     try (Response response = execute(Request.builder().method(Request.Method.GET).path(path))) {
       byte[] body = response.getBody().readAllBytes();
@@ -186,8 +182,8 @@ public final class ApiClient implements AutoCloseable {
   }
 
   /**
-   * Whether the daemon's swarm has this changed default. A daemon before 0.5.0 does not say, and
-   * has those of its own version.
+   * Whether the swarm has adopted this changed default behavior. A daemon before 0.5.0 does not
+   * send the header, and has the defaults of its own release.
    */
   public boolean has(Default changed) {
     try (Response answer = open("/_ping")) {
@@ -196,7 +192,7 @@ public final class ApiClient implements AutoCloseable {
     }
   }
 
-  /** Fails if the daemon is of a release that would pass over a feature silently. */
+  /** Fails if the daemon's release does not know the feature and would silently ignore it. */
   public void require(Feature feature) {
     try (Response answer = open("/_ping")) {
       if (!feature.isIn(format(answer))) {
@@ -205,7 +201,7 @@ public final class ApiClient implements AutoCloseable {
     }
   }
 
-  /** Returns the format of the release that has answered. */
+  /** Returns the storage format number of the release named in the Server header. */
   private static int format(Response answer) {
     return Release.named(
             String.valueOf(answer.getHeader("Server")).replaceFirst("^Skep/(\\S+).*", "$1"))
@@ -223,7 +219,6 @@ public final class ApiClient implements AutoCloseable {
     return send(method, path, body, Map.of());
   }
 
-  /** The same with further headers. */
   public Response send(
       Request.Method method, String path, String body, Map<String, String> headers) {
     Request.Builder request = Request.builder().method(method).path(path);
@@ -235,9 +230,7 @@ public final class ApiClient implements AutoCloseable {
     return succeeded(execute(request));
   }
 
-  /**
-   * Sends a request with a JSON body and returns the JSON of the response, which may be missing.
-   */
+  /** Sends a request with a JSON body and returns the response's JSON; a missing node if empty. */
   public JsonNode call(Request.Method method, String path, String body) {
     try (Response response = send(method, path, body)) {
       return JsonTrees.read(response.getBody());
@@ -250,7 +243,7 @@ public final class ApiClient implements AutoCloseable {
     return call(Request.Method.POST, path, body.toString());
   }
 
-  /** Sends bytes to a route that answers without a body. */
+  /** Posts a binary body, and discards the response. */
   public void postBytes(String path, byte[] body) {
     Request.Builder request = Request.builder().method(Request.Method.POST).path(path);
     request.putHeader("Content-Type", "application/octet-stream").bodyBytes(body);
@@ -293,8 +286,8 @@ public final class ApiClient implements AutoCloseable {
       }
       throw e;
     } catch (NoClassDefFoundError e) {
-      // If Java cannot connect to a unix socket, the transport tries JNA, which the client's
-      // package lacks. Another attempt finds the reason.
+      // When Java cannot connect to a unix socket, the transport falls back to JNA, which the
+      // client-only package does not include. Connect again to get the real error.
       try (SocketChannel _ = SocketChannel.open(UnixDomainSocketAddress.of(host.uri().getPath()))) {
         throw lost(new IOException("the connection has failed", e));
       } catch (IOException cause) {
@@ -333,10 +326,7 @@ public final class ApiClient implements AutoCloseable {
     }
   }
 
-  /**
-   * The error message of a response: {@code message} if the body has Docker's format, else the body
-   * itself.
-   */
+  /** Returns an error response's {@code message} field, or else its status and body. */
   static String reason(int status, byte[] body) {
     String text = new String(body, StandardCharsets.UTF_8).strip();
     try {

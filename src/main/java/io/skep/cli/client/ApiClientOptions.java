@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 
-/** Options that all commands with a connection to the daemon have. */
+/** The options shared by all commands that connect to the daemon. */
 public final class ApiClientOptions {
 
   @Option(
@@ -41,35 +41,35 @@ public final class ApiClientOptions {
       description = "show this help")
   boolean help;
 
-  /** A parser may run several commands, with other options each. */
+  /** Cached per choice, because one parser may run several commands with different options. */
   private final Map<EndpointChoice, Endpoint> chosen = new ConcurrentHashMap<>();
 
-  /** The context of the files that the command reads; null if it reads none. */
+  /** The Docker context that the command's Compose files name; null if it reads no such files. */
   private @Nullable String ofFiles;
 
   private boolean anyManager = true;
 
-  /** Returns the daemon. All clients of a command share it, and so its SSH connection. */
+  /** Returns the daemon's endpoint. All clients of a command share it and its SSH connection. */
   public Endpoint endpoint() {
     return chosen.computeIfAbsent(choice(), EndpointChoice::anywhere);
   }
 
-  /** Chooses this host's daemon, for a command that also uses this host's files or engine. */
+  /** Selects this host's daemon, for a command that also uses this host's files or engine. */
   public Endpoint onThisHost() {
     chosen.put(choice(), choice().onThisHost());
     return endpoint();
   }
 
-  /** Keeps another host of the context from standing in, for a command that changes one node. */
+  /** Disables failover to the context's other hosts, for a command that changes one node. */
   public ApiClientOptions onlyFirstHost() {
     anyManager = false;
     return this;
   }
 
   /**
-   * Takes the context that the command's Compose files name, and fails if another is chosen.
+   * Uses the Docker context that the command's Compose files name, and fails on a conflict.
    *
-   * @param name empty if they name none
+   * @param name empty if the files name no context
    */
   public void followFiles(String name) {
     Optional<String> ofDirectory = contextName();
@@ -83,18 +83,17 @@ public final class ApiClientOptions {
     }
   }
 
-  /** Returns the name of the context that the user has chosen; empty for none or an address. */
+  /** Returns the selected Docker context; empty if there is none or an address was given. */
   public Optional<String> contextName() {
     return choice().contextName();
   }
 
-  /** Returns the context that the option or DOCKER_CONTEXT names, which need not exist. */
+  /** Returns the context that {@code --context} or DOCKER_CONTEXT names; it may not exist. */
   public Optional<String> namedContext() {
     String name = context == null || context.isEmpty() ? System.getenv("DOCKER_CONTEXT") : context;
     return name == null || name.isEmpty() ? Optional.empty() : Optional.of(name);
   }
 
-  /** Whether an option or a variable gives the daemon's address. */
   public boolean namesAddress() {
     return choice().address().isPresent();
   }
@@ -110,7 +109,7 @@ public final class ApiClientOptions {
     return new EndpointChoice(host, context, ofProject, anyManager, environment);
   }
 
-  /** Returns a client for complete responses. */
+  /** Returns a client with a read timeout, for responses that are not streamed. */
   public ApiClient connect() {
     return ApiClient.at(endpoint());
   }
@@ -120,7 +119,6 @@ public final class ApiClientOptions {
     return ApiClient.streaming(endpoint());
   }
 
-  /** Prints a result: as JSON if that was asked for, else as text. */
   public void print(CommandSpec command, JsonNode result, Consumer<PrintWriter> text) {
     PrintWriter out = command.commandLine().getOut();
     if (json) {

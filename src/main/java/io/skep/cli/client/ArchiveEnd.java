@@ -6,12 +6,12 @@ import java.time.Instant;
 import java.util.Optional;
 
 /**
- * The last event that has moved to the swarm's archive.
+ * The last event that the managers have moved from their log to the archive of old events.
  *
- * @param time when the managers' complete history begins
+ * @param time the start of the history that the managers still hold completely
  */
 public record ArchiveEnd(long index, Instant time) {
-  /** Asks a manager; empty if nothing is archived, or if the manager does not say. */
+  /** Queries a manager; empty if nothing is archived or the request fails. */
   public static Optional<ArchiveEnd> of(ApiClient apiClient) {
     try {
       JsonNode horizon = apiClient.get("/skep/v1/retention");
@@ -23,7 +23,7 @@ public record ArchiveEnd(long index, Instant time) {
     }
   }
 
-  /** Tells the user that a list lacks things from before it. */
+  /** Warns the user that the output is incomplete up to this event. */
   public void note(PrintWriter err) {
     err.printf(
         "The history up to event %d of %s is shown only in part; 'skep log --archive' has all of it.%n",

@@ -10,17 +10,18 @@ import java.util.ServiceConfigurationError;
 import java.util.ServiceLoader;
 
 /**
- * Answers the API's reads from a piece of the archive, on a socket that only this user can reach.
- * It needs the daemon's code, so it is found as a service.
+ * Serves the read-only API from a piece (one file) of the event archive, on a socket that only this
+ * user can reach. It is loaded with {@link ServiceLoader}, because it needs the daemon's code,
+ * which the client-only package does not include.
  */
 public interface ArchiveServer extends AutoCloseable {
   /**
-   * What is served.
+   * The socket that serves a past state.
    *
-   * @param index the last event of the swarm as it is shown
+   * @param index the last event included in that state
    */
   record Served(Path socket, long index) {
-    /** Returns its address for clients. */
+    /** Returns the endpoint for clients, without the user's TLS settings and token. */
     public Endpoint endpoint() {
       Map<String, String> environment = new HashMap<>(System.getenv());
       environment.keySet().removeIf(name -> name.matches("DOCKER_(TLS|CERT).*|SKEP_TOKEN.*"));
@@ -28,7 +29,7 @@ public interface ArchiveServer extends AutoCloseable {
     }
   }
 
-  /** Returns a server that serves nothing yet. */
+  /** Returns an idle server; throws {@link CommandFailed} in the client-only package. */
   static ArchiveServer load() {
     try {
       return ServiceLoader.load(ArchiveServer.class).findFirst().orElseThrow();
@@ -39,9 +40,9 @@ public interface ArchiveServer extends AutoCloseable {
   }
 
   /**
-   * Serves the swarm as it was at a moment, in place of what was served before.
+   * Serves the swarm's state at a point in time, replacing the state served before.
    *
-   * @param moment the index of an event in the piece, or a time in the form of RFC 3339
+   * @param moment the index of an event in the piece, or an RFC 3339 time
    * @throws CommandFailed with the name of the piece, if it is missing or damaged
    */
   Served serve(Archive archive, Piece piece, String moment);

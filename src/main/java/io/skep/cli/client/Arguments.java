@@ -7,18 +7,18 @@ import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.stream.Stream;
 
-/** The arguments of this process. */
+/** Repairs non-ASCII arguments, which the JVM cannot decode without a locale (cron, CI). */
 public final class Arguments {
   private static final char UNDECODED = 0xFFFD;
 
   private Arguments() {}
 
-  /** Whether the JVM could not decode it, as all but ASCII without a locale, in cron or CI. */
+  /** Whether the text has characters that the JVM could not decode. */
   public static boolean isDamaged(String text) {
     return text.indexOf(UNDECODED) >= 0;
   }
 
-  /** Reads damaged arguments again as UTF-8, if the system still has their bytes. */
+  /** Decodes damaged arguments again as UTF-8 from /proc; without it, returns them unchanged. */
   public static String[] repaired(String[] given) {
     if (Stream.of(given).noneMatch(Arguments::isDamaged)) {
       return given;

@@ -23,7 +23,7 @@ public final class CommandFailed extends RuntimeException {
     return status;
   }
 
-  /** Returns the words of a failure. Only a subclass says more than its message, by its name. */
+  /** Describes a failure: its message, preceded by the class name if it is a subclass. */
   public static String reason(IOException failure) {
     return failure.getClass() == IOException.class
         ? String.valueOf(failure.getMessage())

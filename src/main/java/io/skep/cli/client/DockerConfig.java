@@ -13,19 +13,19 @@ import java.util.HexFormat;
 import java.util.Map;
 import java.util.stream.Stream;
 
-/** The folder with the settings and the contexts of the user's {@code docker} command. */
+/** The directory with the settings and contexts of the user's {@code docker} command. */
 public record DockerConfig(Path folder) {
   private static final String SETTINGS = "config.json";
   private static final String CURRENT = "currentContext";
 
   /**
-   * The daemon of a context.
+   * The daemon endpoint of a context.
    *
-   * @param certificates the folder for ca.pem, cert.pem and key.pem, which may not exist
+   * @param certificates the directory for ca.pem, cert.pem and key.pem; it may not exist
    */
   record Context(String host, Path certificates, boolean skipsVerification) {}
 
-  /** Returns the folder that DOCKER_CONFIG names, or the one in the user's home. */
+  /** Uses the directory that DOCKER_CONFIG names, or else {@code ~/.docker}. */
   public static DockerConfig of(Map<String, String> environment) {
     String named = environment.getOrDefault("DOCKER_CONFIG", "");
     String home = environment.getOrDefault("HOME", "");
@@ -36,8 +36,8 @@ public record DockerConfig(Path folder) {
   }
 
   /**
-   * Returns the name that {@code docker context use} has chosen; empty if there is none. As for the
-   * docker command, damaged settings do not matter, unless they may name another swarm.
+   * Returns the name set by {@code docker context use}; empty if there is none. Like the docker
+   * command, ignores a damaged config.json, unless it may name a context and thus another swarm.
    */
   String currentContext() {
     Path file = folder.resolve(SETTINGS);
@@ -53,7 +53,6 @@ public record DockerConfig(Path folder) {
     }
   }
 
-  /** Returns a context; throws {@link CommandFailed} if there is none with this name. */
   Context context(String name) {
     try {
       JsonNode docker = read(contextFile(name)).at("/Endpoints/docker");
@@ -76,7 +75,6 @@ public record DockerConfig(Path folder) {
     return folder.resolve("contexts/meta").resolve(id(name)).resolve("meta.json");
   }
 
-  /** Whether there is a context with this name. */
   public boolean hasContext(String name) {
     return Files.exists(contextFile(name));
   }
@@ -91,8 +89,8 @@ public record DockerConfig(Path folder) {
   }
 
   /**
-   * Fills an empty folder with links to these files and a copy of the settings that has more
-   * headers. The {@code docker} command and the Docker SDKs send those with each request.
+   * Fills an empty directory with links to this directory's files, and a copy of config.json with
+   * extra HTTP headers. The {@code docker} command and the Docker SDKs send them with each request.
    */
   public void copyTo(Path other, Map<String, String> headers) throws IOException {
     if (Files.isDirectory(folder)) {

@@ -10,20 +10,21 @@ import java.util.Map;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** The variables with which another program, such as {@code docker}, reaches the same daemon. */
+/** The environment with which a child process, such as {@code docker}, reaches the same daemon. */
 public final class DockerEnvironment implements AutoCloseable {
   private final Map<String, String> variables;
   private final Path folder;
   private @Nullable Closeable relay;
 
-  /** Prepares the variables, with settings that send these headers. */
+  /** Prepares the variables, and a Docker config that adds these headers to each request. */
   public DockerEnvironment(Endpoint endpoint, Map<String, String> headers) throws IOException {
     folder = Files.createTempDirectory("skep");
-    // The folder may hold a copy of the user's logins, and must not outlast a Control-C.
+    // The directory may hold a copy of the user's registry logins, so delete it on Ctrl-C too.
     Runtime.getRuntime().addShutdownHook(new Thread(this::close));
     String authorization = endpoint.authorization().orElse(null);
     Path socket = folder.resolve("s");
-    // Compose passes a context's certificates on as variables, for which buildx has no builder.
+    // A local relay handles tokens and TLS. A Docker context would not work, because Compose passes
+    // its certificates on as variables, and buildx then finds no builder.
     if (authorization == null && !endpoint.isTls()) {
       variables = endpoint.exported();
     } else {
@@ -38,7 +39,7 @@ public final class DockerEnvironment implements AutoCloseable {
     }
   }
 
-  /** Gives a process the variables. Unchanged ones keep their bytes, whatever the locale. */
+  /** Sets a process's environment. Unchanged variables keep their bytes, whatever the locale. */
   public void applyTo(ProcessBuilder process) {
     process.environment().keySet().removeIf(name -> !variables.containsKey(name));
     variables.forEach(
@@ -49,7 +50,7 @@ public final class DockerEnvironment implements AutoCloseable {
         });
   }
 
-  /** Deletes the socket and the settings; of links, not what they lead to. */
+  /** Stops the relay and deletes the temporary directory, without following links. */
   @Override
   public synchronized void close() {
     try (Closeable _ = relay;
@@ -58,7 +59,7 @@ public final class DockerEnvironment implements AutoCloseable {
         Files.delete(file);
       }
     } catch (IOException _) {
-      // They are gone already, or stay in a folder that only this user can enter.
+      // The files are already gone, or remain in a directory that only this user can enter.
     }
   }
 }

@@ -19,7 +19,7 @@ import java.util.Optional;
 import javax.net.ssl.SSLContext;
 import org.jspecify.annotations.Nullable;
 
-/** Where a daemon listens, and how this command gets there. */
+/** A daemon's address, and how to connect to it: by unix socket, TCP, TLS or an SSH tunnel. */
 public final class Endpoint {
   static final String DEFAULT_SOCKET = "/run/skep/skep.sock";
 
@@ -30,7 +30,7 @@ public final class Endpoint {
   private final @Nullable SshTunnel tunnel;
   private final Map<String, String> environment;
 
-  /** The folder with ca.pem, cert.pem and key.pem, and whether any server is accepted. */
+  /** The directory with ca.pem, cert.pem and key.pem, and whether any server is accepted. */
   private record Tls(Path folder, boolean skipsVerification) {}
 
   private Endpoint(
@@ -52,21 +52,21 @@ public final class Endpoint {
     this.tls = uri.getScheme().equals("tcp") ? tls : null;
   }
 
-  /** Returns Skep at an address. The path of a unix socket may be given without {@code unix://}. */
+  /** Returns a Skep daemon's endpoint. A unix socket's path may omit {@code unix://}. */
   public static Endpoint at(String address, Map<String, String> environment) {
     return new Endpoint(
         address, "", tlsOf(environment), SshTunnel.Others.NONE, DEFAULT_SOCKET, environment);
   }
 
-  /** The same for a Docker Engine. */
+  /** Like {@link #at}, but for a Docker Engine. */
   public static Endpoint ofEngine(String address, Map<String, String> environment) {
     return new Endpoint(address, "", tlsOf(environment), SshTunnel.Others.NONE, "", environment);
   }
 
   /**
-   * Returns Skep at the address of a Docker context, with that context's certificates.
+   * Returns the Skep daemon of a Docker context, with that context's certificates.
    *
-   * @param anyManager whether another host that the context knows may stand in for its first
+   * @param anyManager whether the context's other hosts may be tried if its first is unreachable
    */
   static Endpoint ofContext(String name, boolean anyManager, Map<String, String> environment) {
     DockerConfig.Context context = DockerConfig.of(environment).context(name);
@@ -141,7 +141,7 @@ public final class Endpoint {
     return Optional.ofNullable(tunnel);
   }
 
-  /** Returns the daemon's own socket, if it is reached by that. */
+  /** Returns the daemon's unix socket; empty for TCP and SSH. */
   public Optional<Path> socket() {
     return address.startsWith("unix:") ? Optional.of(Path.of(uri.getPath())) : Optional.empty();
   }
@@ -150,7 +150,6 @@ public final class Endpoint {
     return tls != null;
   }
 
-  /** Whether the address is a socket or a port of this host. */
   public boolean isOnThisHost() {
     if (!uri.getScheme().equals("tcp")) {
       return tunnel == null;
@@ -165,7 +164,7 @@ public final class Endpoint {
     }
   }
 
-  /** Logs in if the way leads through SSH. */
+  /** Opens the SSH tunnel, if there is one. */
   void open() {
     try {
       if (tunnel != null) {
@@ -201,14 +200,14 @@ public final class Endpoint {
     return environment.getOrDefault(name, "");
   }
 
-  /** Returns the value of the header with the user's access token. */
+  /** Returns the Authorization header for SKEP_TOKEN; empty if no token is set. */
   Optional<String> authorization() {
     String token = TextFile.trimmed(variable("SKEP_TOKEN"));
     return token.isEmpty() ? Optional.empty() : Optional.of("Bearer " + token);
   }
 
   /**
-   * Returns this command's variables, changed so that they name this daemon and no other. A daemon
+   * Returns the environment for a child process, changed to name this daemon and no other. A daemon
    * with TLS needs {@link #exportedAs}.
    */
   Map<String, String> exported() {
@@ -223,12 +222,12 @@ public final class Endpoint {
     return variables;
   }
 
-  /** The same for a socket of this process that leads to the daemon. */
+  /** Like {@link #exported}, but names a local socket that this process relays to the daemon. */
   Map<String, String> exportedAs(Path relay) {
     return at(relay.toString(), environment).exported();
   }
 
-  /** Returns the address as the user knows it, with the context that has named it. */
+  /** Returns the address as the user gave it, with the name of its Docker context. */
   @Override
   public String toString() {
     return context.isEmpty() ? address : address + " (context " + context + ")";

@@ -14,11 +14,12 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Chooses the daemon in the order of the {@code docker} command: an option, a variable with an
- * address, DOCKER_CONTEXT, the current context. The context of a project comes before the last.
+ * Selects the daemon with the precedence of the {@code docker} command: an option, a variable with
+ * an address, DOCKER_CONTEXT, the current context. A Compose project's context ranks just above the
+ * current context.
  *
- * @param ofProject the context that Compose files name; empty if they name none
- * @param anyManager whether another host of a context may stand in for its first
+ * @param ofProject the context that the Compose files name; empty if they name none
+ * @param anyManager whether a context's other hosts may be tried if its first is unreachable
  */
 record EndpointChoice(
     @Nullable String host,
@@ -33,7 +34,7 @@ record EndpointChoice(
     this(host, context, "", true, environment);
   }
 
-  /** Returns the name of the context that the user has chosen; empty for none or an address. */
+  /** Returns the selected Docker context; empty if there is none or an address was given. */
   Optional<String> contextName() {
     if (context != null && !context.isEmpty()) {
       return Optional.of(context).filter(name -> !name.equals(NO_CONTEXT));
@@ -41,7 +42,7 @@ record EndpointChoice(
     return address().isPresent() ? Optional.empty() : impliedContext();
   }
 
-  /** Fails unless the daemon is that of the project's context, which must exist. */
+  /** Fails if the project's context is missing, or an option or variable names another one. */
   void requireProjectContext() {
     DockerConfig config = DockerConfig.of(environment);
     if (!config.hasContext(ofProject)) {
@@ -63,14 +64,14 @@ record EndpointChoice(
     }
   }
 
-  /** Returns the daemon for a command that works from anywhere. */
+  /** Returns the daemon for a command that can run on any host. */
   Endpoint anywhere() {
     return named().or(this::ofCurrentContext).orElseGet(this::usual);
   }
 
   /**
-   * Returns the daemon for a command that also works on this host's files or engine. The current
-   * context does not count, and another host is refused.
+   * Returns the daemon for a command that also uses this host's files or engine. Ignores the
+   * current context, and refuses a remote host.
    */
   Endpoint onThisHost() {
     Endpoint endpoint = named().orElseGet(this::usual);
@@ -120,7 +121,7 @@ record EndpointChoice(
         .filter(endpoint -> !isOwnEngine(endpoint));
   }
 
-  /** A node whose swarm has the defaults of 0.3.0 knows no contexts, unless an option names one. */
+  /** False on a node whose swarm still has the defaults of 0.3.0: only --context counts there. */
   private static boolean followsContexts() {
     return !Files.exists(Path.of(Endpoint.DEFAULT_SOCKET).resolveSibling(Default.NO_CONTEXTS_FILE));
   }
@@ -133,9 +134,9 @@ record EndpointChoice(
   }
 
   /**
-   * Whether it is this host's plain engine, beside which Skep has its usual socket. What does not
-   * answer counts only if it is named like an engine's socket, since it may be a broken tunnel to
-   * another swarm.
+   * Whether the endpoint is this host's Docker Engine, in which case Skep's default socket is used
+   * instead. An endpoint that does not respond counts only if it is named like an engine's socket,
+   * because it may be a broken tunnel to another swarm.
    */
   private static boolean isOwnEngine(Endpoint endpoint) {
     Optional<String> socket = endpoint.socket().map(Object::toString);

@@ -12,13 +12,13 @@ import java.util.Optional;
 /** The services that the user may read, sorted by name. */
 public record KnownServices(List<Listed> all) {
   /**
-   * A service.
+   * A service in the list.
    *
    * @param stack empty if it has none
-   * @param containerName the one from its Compose file; empty if it has none
+   * @param containerName the {@code container_name} from its Compose file; empty if it has none
    */
   public record Listed(String id, String name, String stack, String containerName) {
-    /** Users of Compose name a service without its stack, or by one of its containers. */
+    /** Whether the input names this service without its stack, or one of its containers. */
     private boolean isMeantBy(String asked) {
       String withoutSlot = asked.replaceFirst("[-.]\\d+$", "");
       return name.endsWith("_" + asked)
@@ -28,7 +28,7 @@ public record KnownServices(List<Listed> all) {
     }
   }
 
-  /** Asks the daemon; throws {@link CommandFailed}. */
+  /** Fetches the services from the daemon; throws {@link CommandFailed}. */
   public static KnownServices of(ApiClient client) {
     List<Listed> all = new ArrayList<>();
     client.forEach("/services", service -> all.add(listed(service)));
@@ -49,7 +49,7 @@ public record KnownServices(List<Listed> all) {
     return all.stream().filter(each -> !stack.isEmpty() && each.stack().equals(stack)).toList();
   }
 
-  /** Returns the service that an unknown name was probably meant for. */
+  /** Returns the service that the user probably meant by an unknown name. */
   Optional<String> meantService(String asked) {
     return all.stream()
         .filter(each -> each.isMeantBy(asked))
@@ -58,7 +58,7 @@ public record KnownServices(List<Listed> all) {
         .or(() -> Spelling.meant(asked, all.stream().map(Listed::name).toList()));
   }
 
-  /** Returns the stack that an unknown name was probably meant for. */
+  /** Returns the stack that the user probably meant by an unknown name. */
   Optional<String> meantStack(String asked) {
     return Spelling.meant(
         asked, all.stream().map(Listed::stack).filter(stack -> !stack.isEmpty()).toList());

@@ -3,11 +3,11 @@ package io.skep.cli.client;
 import io.skep.model.input.DurationText;
 import java.time.Duration;
 
-/** How long something lasts, as options take it. */
+/** Parses options that give a lifetime, such as {@code --ttl}. */
 public final class Lifetime {
   private Lifetime() {}
 
-  /** Parses a duration; throws {@link CommandFailed} if the text is none, or below a second. */
+  /** Throws {@link CommandFailed} unless the text is a duration of zero or at least a second. */
   public static Duration of(String option, String text) {
     return DurationText.parse(text)
         .filter(length -> length.isZero() || length.toSeconds() > 0)

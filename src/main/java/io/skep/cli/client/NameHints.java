@@ -6,17 +6,17 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
-/** Adds to the error for an unknown service, stack or node the name that was probably meant. */
+/** Adds a "did you mean" hint to the error for an unknown service, stack or node. */
 public final class NameHints {
   private static final int NOT_FOUND = 404;
 
-  /** The daemon's error, perhaps with a remark on history that is not kept. */
+  /** The daemon's "not found" error, with an optional remark that old history is not retained. */
   private static final Pattern UNKNOWN =
       Pattern.compile("(service|stack|node) (\\S+) not found( \\(what .*\\))?");
 
   private NameHints() {}
 
-  /** Returns the message of a failure, with a hint if the daemon has not found a name. */
+  /** Returns the failure's message, with a hint if it is about an unknown name. */
   public static String message(CommandFailed failure, ApiClientOptions options) {
     String message = String.valueOf(failure.getMessage());
     Matcher unknown = UNKNOWN.matcher(message);
@@ -36,7 +36,7 @@ public final class NameHints {
     }
   }
 
-  /** Returns the hint for a name that may be of a service or a stack; empty if there is none. */
+  /** Returns the hint for an unknown service or stack name; empty if there is no suggestion. */
   public static String forServiceOrStack(ApiClient client, String name) {
     try {
       return forServiceOrStack(KnownServices.of(client), name);

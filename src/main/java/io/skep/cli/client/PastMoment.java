@@ -8,30 +8,30 @@ import java.util.Optional;
 import java.util.function.Function;
 
 /**
- * Converts a moment that a user has typed to what the API takes: an index or an exact time. Only
- * the command knows the user's time zone. All methods throw {@link CommandFailed} for a text that
- * names no moment.
+ * Converts a point in time that a user typed to what the API takes: an event index or an exact
+ * time. The CLI does this because only it knows the user's time zone. All methods throw {@link
+ * CommandFailed} for text that they cannot parse.
  */
 public final class PastMoment {
-  /** The variable that tells commands of Skep the moment. */
+  /** The environment variable that makes skep commands read a past state. */
   public static final String VARIABLE = "SKEP_AS_OF";
 
-  /** As {@link io.skep.api.http.AsOf#HEADER}; commands start faster without the API's classes. */
+  /** Repeats {@link io.skep.api.http.AsOf#HEADER}, so that commands need not load API classes. */
   public static final String HEADER = "X-Skep-As-Of";
 
-  /** The forms, for the help of an option. */
+  /** The accepted forms, for an option's help text. */
   public static final String FORMS =
       "a time ('2026-01-31 10:00:00', 'yesterday 14:00'), a duration ago (10m, '2 hours ago') or"
           + " an event's index";
 
   private PastMoment() {}
 
-  /** Returns the moment at which the swarm has all events that were printed with this time. */
+  /** Returns the point after all events that are displayed with this (rounded) time. */
   public static String of(String text, Clock clock) {
     return state(read(text, clock), time -> time.reached(clock.instant()));
   }
 
-  /** Returns the moment at which the swarm has none of them yet, to compare it with a later one. */
+  /** Returns the point before all events that are displayed with this time, to start a diff. */
   public static String from(String text, Clock clock) {
     return state(read(text, clock), When.Time::before);
   }
@@ -46,7 +46,6 @@ public final class PastMoment {
     return bound(required(text, reader(clock).parseEnd(text)), When.Time::last);
   }
 
-  /** Reads a moment. */
   public static When read(String text, Clock clock) {
     return required(text, reader(clock).parse(text));
   }
@@ -67,7 +66,10 @@ public final class PastMoment {
     };
   }
 
-  /** An older manager refuses this form of an index; it would take a bare number for seconds. */
+  /**
+   * Formats a {@code since} or {@code until} value. An index gets the prefix "event:", which an
+   * older manager rejects, whereas it would misread a bare number as seconds.
+   */
   private static String bound(When when, Function<When.Time, Instant> chosen) {
     return (when instanceof When.Event ? "event:" : "") + state(when, chosen);
   }

@@ -4,23 +4,23 @@ import com.fasterxml.jackson.databind.JsonNode;
 import java.time.Duration;
 import java.util.Set;
 
-/** Follows something that the swarm carries out, also through a failover. */
+/** Polls the daemon for the progress of an operation, and retries through a leader failover. */
 public final class Polling {
   private static final Duration PAUSE = Duration.ofMillis(500);
 
-  /** How many questions in a row may go unanswered. */
+  /** The limit for consecutive transient failures. */
   private static final int MOST_FAILURES = 120;
 
+  /** Status 0 means that there was no response. */
   private static final Set<Integer> TRANSIENT = Set.of(0, 429, 502, 503, 504);
 
   private Polling() {}
 
-  /** Waits until the next question is due. */
   public static void pause() throws InterruptedException {
     Thread.sleep(PAUSE);
   }
 
-  /** Returns the answer to a GET, which is repeated while no manager can give one. */
+  /** Returns the response to a GET request, and retries while no manager is available. */
   public static JsonNode get(ApiClient api, String path) throws InterruptedException {
     for (int failures = 0; ; failures++) {
       try {

@@ -6,18 +6,18 @@ import java.nio.file.Path;
 import java.util.Optional;
 import java.util.regex.Pattern;
 
-/** The Docker context that the Compose files of a project name, for commands that read no files. */
+/** Finds the Docker context that a project's Compose files name, without parsing the files. */
 public final class ProjectContext {
-  /** The top-level key. */
+  /** The top-level key in a Compose file. */
   public static final String KEY = "x-skep-context";
 
-  /** A line is matched instead of parsed, as loading a YAML parser would slow every command. */
+  /** A regex is used because loading a YAML parser would slow down every command. */
   private static final Pattern LINE =
       Pattern.compile("(?m)^[\"']?" + KEY + "[\"']?\\h*:\\h*[\"']?([^\\s\\h\"'#]+)");
 
   private ProjectContext() {}
 
-  /** Returns the context of the project in or above a directory. Unreadable files name none. */
+  /** Returns the context of the project in or above a directory; empty if a file is unreadable. */
   public static Optional<String> in(Path directory) {
     String name = "";
     for (Path file : ProjectFiles.in(directory)) {

@@ -6,14 +6,14 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** Finds the Compose files of a project as Compose does when nothing names them. */
+/** Finds a project's Compose files as Docker Compose does when no file is specified. */
 public final class ProjectFiles {
   public static final List<String> NAMES =
       List.of("compose.yaml", "compose.yml", "docker-compose.yml", "docker-compose.yaml");
 
   private ProjectFiles() {}
 
-  /** Returns the main file in a directory or the nearest above, and then its override file. */
+  /** Returns the main file in the directory or its nearest ancestor, then any override file. */
   public static List<Path> in(Path start) {
     for (Path directory = start; directory != null; directory = directory.getParent()) {
       Optional<Path> main = first(directory, "");

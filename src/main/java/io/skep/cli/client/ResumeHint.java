@@ -3,11 +3,10 @@ package io.skep.cli.client;
 import java.io.PrintWriter;
 import java.util.concurrent.atomic.AtomicBoolean;
 
-/** Says how to resume a command if a signal, such as Ctrl-C, ends it before this is closed. */
+/** Prints how to resume a command if a signal, such as Ctrl-C, ends the process before close(). */
 public final class ResumeHint implements AutoCloseable {
   private final AtomicBoolean isOpen = new AtomicBoolean(true);
 
-  /** Prints to {@code out} at the end of the process, unless it has been closed by then. */
   public ResumeHint(PrintWriter out) {
     Runtime.getRuntime().addShutdownHook(new Thread(() -> printIfOpen(out)));
   }

@@ -49,7 +49,7 @@ public final class ServerSentEvents {
     return id;
   }
 
-  /** Returns the JSON in the data of an event. */
+  /** Parses an event's data as JSON; throws {@link CommandFailed} if it is malformed. */
   public static JsonNode json(String data) {
     try {
       return PlainJson.MAPPER.readTree(data);

@@ -21,9 +21,9 @@ public final class ServiceNames {
   boolean prefersService;
 
   /**
-   * A service that the arguments stand for.
+   * A service that the arguments select.
    *
-   * @param stack its own name if it has no stack
+   * @param stack the service's own name if it has no stack
    * @param isNamed false if only its stack was named
    */
   public record Match(String id, String name, String stack, boolean isNamed) {}

@@ -15,17 +15,17 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 
-/** A file with the spec of a service, or with what {@code docker service inspect} prints. */
+/** Reads a service spec from a JSON file, which may be {@code docker service inspect} output. */
 public final class SpecFile {
   private static final String EXPECTED = " (expected: the spec of one service, as a JSON object)";
 
   private SpecFile() {}
 
   /**
-   * Returns the spec. A key that is almost a known one is refused. Any other unknown key may be of
-   * a later Docker, and only causes a warning.
+   * Returns the spec. An unknown key that looks like a typo of a known one is refused. Any other
+   * unknown key only causes a warning, because it may come from a later Docker release.
    *
-   * @throws CommandFailed with the file's name and what is wrong
+   * @throws CommandFailed with the file's name and the problem
    */
   public static ObjectNode read(Path file, PrintWriter warnings) {
     JsonNode json = parse(file);
@@ -62,7 +62,7 @@ public final class SpecFile {
           .readTree(text.isBlank() ? "{}" : text);
     } catch (JsonProcessingException e) {
       JsonLocation place = e.getLocation();
-      // Jackson goes on with advice about its own settings.
+      // Cut off Jackson's advice about its own settings.
       String reason = e.getOriginalMessage().split(" \\((start marker|bound as|not recognized)")[0];
       throw new CommandFailed(
           file

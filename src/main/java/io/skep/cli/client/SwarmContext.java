@@ -17,10 +17,10 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * A Docker context that {@code skep setup} has made. Docker's clients use its first host, and keep
- * the other fields among its metadata.
+ * A Docker context created by {@code skep setup}. Docker's clients connect to its first host; the
+ * swarm ID and the host list are stored in the context's metadata.
  *
- * @param swarm the ID of its swarm
+ * @param swarm the ID of the swarm
  * @param hosts at least one, the managers first
  */
 public record SwarmContext(String name, String swarm, List<Host> hosts) {
@@ -29,25 +29,24 @@ public record SwarmContext(String name, String swarm, List<Host> hosts) {
   /** How many hosts are tried after the first. A swarm seldom has more than seven managers. */
   private static final int MAX_OTHERS = 6;
 
-  /** The login of a node, with the node's ID. */
+  /** A node's SSH address and ID. */
   public record Host(SshAddress address, String node) {}
 
-  /** Copies the list. */
   public SwarmContext {
     hosts = List.copyOf(hosts);
   }
 
-  /** Whether Docker takes a text as the name of a new context. */
+  /** Whether Docker accepts the name for a new context. */
   public static boolean isName(String name) {
     return name.matches("[a-zA-Z0-9][a-zA-Z0-9_.+-]{1,127}") && !name.equals("default");
   }
 
-  /** Returns the context with a name; empty if there is none, or if it is an ordinary one. */
+  /** Returns the named context; empty unless it exists and {@code skep setup} created it. */
   public static Optional<SwarmContext> find(DockerConfig config, String name) {
     return read(config.contextFile(name));
   }
 
-  /** Returns the names of all such contexts, sorted. */
+  /** Returns the sorted names of all contexts that {@code skep setup} created. */
   public static List<String> names(DockerConfig config) {
     try (Stream<Path> folders = Files.list(config.folder().resolve("contexts/meta"))) {
       return folders
@@ -60,7 +59,7 @@ public record SwarmContext(String name, String swarm, List<Host> hosts) {
     }
   }
 
-  /** A context that was pointed at an unknown host since is an ordinary one. */
+  /** Reads meta.json; empty also if the endpoint was changed to a host not in the list. */
   private static Optional<SwarmContext> read(Path file) {
     JsonNode meta;
     try {

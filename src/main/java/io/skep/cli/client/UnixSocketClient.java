@@ -37,9 +37,9 @@ import org.apache.hc.core5.http.message.BasicClassicHttpResponse;
 import org.apache.hc.core5.http.message.MessageSupport;
 
 /**
- * Sends each request on a connection of its own to a unix socket. A whole HTTP client would load
- * the system's certificates and the list of public suffixes, which takes a third of a command's
- * time.
+ * A minimal HTTP client that opens a new unix socket connection for each request. A full client
+ * would load the system's certificates and the public suffix list, which takes a third of a
+ * command's run time.
  */
 final class UnixSocketClient implements DockerHttpClient {
   private final String path;
@@ -112,7 +112,7 @@ final class UnixSocketClient implements DockerHttpClient {
         connection.sendRequestEntity(request);
         connection.flush();
       } catch (IOException _) {
-        // A daemon may refuse a request before it has read all of it. Its answer says why.
+        // A daemon may reject a request before reading all of it; the response says why.
       }
     }
 
@@ -130,7 +130,7 @@ final class UnixSocketClient implements DockerHttpClient {
       return all;
     }
 
-    /** Closing the library's stream would read the rest, which may have no end. */
+    /** Closing the stream closes the channel, because the library would drain an endless body. */
     @Override
     public InputStream getBody() {
       return new FilterInputStream(body) {
@@ -147,12 +147,12 @@ final class UnixSocketClient implements DockerHttpClient {
       try {
         channel.close();
       } catch (IOException _) {
-        // Nothing more is expected on it.
+        // The channel is no longer needed.
       }
     }
   }
 
-  /** The streams of a channel, in the form that the library takes. */
+  /** Adapts a channel to the {@link Socket} that Apache HttpCore requires. */
   private static final class Connected extends Socket {
     private final SocketChannel channel;
 

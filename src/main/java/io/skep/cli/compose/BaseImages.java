@@ -16,10 +16,10 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Makes a build start from the images that the same command has built before it. These have only
- * their build tags so far, and their usual names still lead to the last release.
+ * Rewrites a build to use base images that the same command has just built. So far those images
+ * have only temporary build tags, and their regular names still point to the previous version.
  *
- * @param tags the build tag of each, by its familiar name
+ * @param tags the build tag of each such image, by its short (familiar) name
  */
 record BaseImages(Map<String, String> tags) {
   private static final Pattern ARG = Pattern.compile("(?im)^[ \\t]*ARG[ \\t]+(.*)$");
@@ -32,9 +32,9 @@ record BaseImages(Map<String, String> tags) {
           "(?im)(^(?:\\xEF\\xBB\\xBF)?[ \\t]*FROM(?:[\\s\\\\]+--\\S+)*[\\s\\\\]+|--from=|--mount=\\S*?\\bfrom=)([^\\s,]+)");
 
   /**
-   * Changes the {@code build} of a service. A Dockerfile that must change is copied to a new file.
+   * Rewrites a service's {@code build}. A changed Dockerfile is written to {@code copy}.
    *
-   * @param variables give the arguments that have no value
+   * @param variables supplies the values of build arguments that have none
    */
   void applyTo(ObjectNode build, Path copy, UnaryOperator<String> variables) throws IOException {
     Map<String, String> arguments = new HashMap<>();
@@ -65,7 +65,7 @@ record BaseImages(Map<String, String> tags) {
                   build.hasNonNull("dockerfile")
                       ? literal(build.path("dockerfile"))
                       : "Dockerfile");
-      // Latin-1 keeps each byte. The builder itself reports a file that is missing.
+      // Latin-1 preserves every byte. A missing file is left for the builder to report.
       String text =
           Files.isRegularFile(file) ? Files.readString(file, StandardCharsets.ISO_8859_1) : "";
       String changed = replaced(text, arguments);
@@ -80,11 +80,12 @@ record BaseImages(Map<String, String> tags) {
     }
   }
 
+  /** Undoes Compose's escaping of the dollar sign. */
   private static String literal(JsonNode value) {
     return value.asText().replace("$$", "$");
   }
 
-  /** Returns a Dockerfile with build tags in {@code FROM}, {@code --from} and {@code --mount}. */
+  /** Returns the Dockerfile with build tags in {@code FROM}, {@code --from} and {@code --mount}. */
   String replaced(String dockerfile, Map<String, String> arguments) {
     Map<String, String> values = new HashMap<>(arguments);
     values.values().removeIf(String::isEmpty);

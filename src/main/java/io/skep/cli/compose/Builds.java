@@ -14,16 +14,16 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * The services of a model that have {@code build}, as a Compose model of their own with absolute
- * paths. As in any model, {@code $$} stands for a dollar sign.
+ * The services that have {@code build}, extracted into a separate Compose model (the files as a
+ * JSON tree) with absolute paths. As in any model, {@code $$} stands for a dollar sign.
  */
 final class Builds {
   private final ObjectNode own;
   private final Set<String> namedHere = new TreeSet<>();
 
   /**
-   * Takes the builds from a model. There, it names the images that have no name, and removes the
-   * secrets that only builds use, so that they do not reach the swarm.
+   * Extracts the builds, and modifies the given model: generates missing image names, and removes
+   * the secrets that only builds use, so that they do not reach the swarm.
    */
   Builds(ObjectNode model, String project, Path directory) {
     own = model.objectNode();
@@ -80,7 +80,7 @@ final class Builds {
     }
   }
 
-  /** Gives the services of the Docker CLI's model what Compose has read, which knows more keys. */
+  /** Copies the {@code build} sections from Compose's model; the Docker CLI drops some keys. */
   static void copy(JsonNode composed, ObjectNode model) {
     composed
         .path("services")
@@ -113,7 +113,6 @@ final class Builds {
         .toList();
   }
 
-  /** Whether a service depends on another one that is built. */
   boolean awaitsBuild(String name) {
     return awaited(own.path("services").path(name)).stream().anyMatch(own.path("services")::has);
   }
@@ -125,7 +124,7 @@ final class Builds {
         : awaited.propertyStream().map(Map.Entry::getKey).toList();
   }
 
-  /** Returns the variables from which arguments without a value and secrets get their content. */
+  /** Returns the variables that supply build secrets and build arguments without a value. */
   Set<String> variables() {
     Set<String> names = new TreeSet<>();
     own.path("secrets").forEach(secret -> names.add(secret.path("environment").asText()));
@@ -138,8 +137,8 @@ final class Builds {
   }
 
   /**
-   * Returns the model with one service for each image, after those that it depends on, as its
-   * Dockerfile may start from their images.
+   * Returns the model with one service per image, in dependency order, because a Dockerfile may
+   * start from the image of a dependency.
    *
    * @throws IOException if two different builds have the same image
    */

@@ -14,9 +14,9 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /**
- * The files that the options name, or else those that Compose would choose.
+ * The Compose and env files that the options name, or else those that Compose would choose.
  *
- * @param directory what relative paths in the files refer to
+ * @param directory the project directory, against which relative paths in the files are resolved
  */
 record ChosenFiles(Path directory, List<Path> compose, List<Path> env) {
   static final Path STANDARD_INPUT = Path.of("-");

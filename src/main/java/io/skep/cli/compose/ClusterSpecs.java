@@ -5,7 +5,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.util.Map;
 import java.util.regex.Pattern;
 
-/** Gives a model back what Docker's tools drop of the {@code x-cluster-spec} of its volumes. */
+/** Restores the parts of volumes' {@code x-cluster-spec} that Docker's tools drop when parsing. */
 final class ClusterSpecs {
   static final String KEY = "x-cluster-spec";
 
@@ -17,7 +17,7 @@ final class ClusterSpecs {
 
   private ClusterSpecs() {}
 
-  /** Compose prints extensions in YAML, but not in JSON. */
+  /** Copies the specs from Compose's YAML output, because its JSON output omits extensions. */
   static void copy(JsonNode yaml, ObjectNode model) {
     yaml.path("volumes")
         .forEachEntry(
@@ -29,10 +29,10 @@ final class ClusterSpecs {
   }
 
   /**
-   * The CLI drops keys without a value, and unknown ones. A misspelt key must be refused, though,
-   * as a volume cannot be changed afterwards.
+   * Restores the unknown keys, which the Docker CLI drops like keys without a value. A misspelt key
+   * must be refused, because a volume cannot be changed afterwards.
    *
-   * @param written the top-level volumes as the files have them
+   * @param written the top-level volumes as written in the files
    */
   static void restore(Map<String, JsonNode> written, ObjectNode model) {
     written.forEach(

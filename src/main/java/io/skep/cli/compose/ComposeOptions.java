@@ -56,7 +56,7 @@ public final class ComposeOptions {
 
   private Consumer<String> onContext = _ -> {};
 
-  /** Has a listener hear the context that the files name, or none, before the swarm is asked. */
+  /** Sets a listener for the files' Docker context (or ""), called before any request. */
   public ComposeOptions onContext(Consumer<String> listener) {
     onContext = listener;
     return this;
@@ -65,10 +65,10 @@ public final class ComposeOptions {
   /**
    * Reads the files.
    *
-   * @param ofSwarm returns the format that the swarm gives the stack, if it is settled without the
-   *     files; called only if that matters
-   * @param warn gets single lines without control characters
-   * @throws CommandFailed if the files cannot be read, or no tool for that is installed
+   * @param ofSwarm returns the format that the swarm already fixes for the stack, if any; called
+   *     only if needed
+   * @param warn receives single lines without control characters
+   * @throws CommandFailed if the files cannot be read, or no tool to read them is installed
    */
   public ComposeFiles read(
       String stack, Supplier<Optional<FileFormat>> ofSwarm, Consumer<String> warn) {
@@ -114,14 +114,12 @@ public final class ComposeOptions {
     }
   }
 
-  /** Returns the format that is settled before the files are read, which chooses the tool. */
+  /** Returns the format if an option, a key or the swarm fixes it; it selects the tool. */
   private Optional<FileFormat> format(Survey survey, Supplier<Optional<FileFormat>> ofSwarm) {
     return FileFormat.named(readAs).or(() -> FileFormat.named(survey.declaredFormat())).or(ofSwarm);
   }
 
-  /**
-   * Returns the format of a stack with these services, as the API lists them; empty if it is new.
-   */
+  /** Returns the format of a deployed stack, given its services; empty if there are none. */
   public static Optional<FileFormat> formatOf(JsonNode services) {
     boolean isCompose =
         services

@@ -20,8 +20,9 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * Chooses between the tools. They merge, interpolate and order differently, so {@code docker stack
- * config} reads stack files wherever it takes them, and Compose reads all others.
+ * Parses a stack's files into a model (a JSON tree) with one of Docker's tools. The tools merge,
+ * interpolate and order differently, so {@code docker stack config} reads the stack files that it
+ * accepts, and Docker Compose reads all others.
  */
 final class ComposeReader {
   /** Variables that would change how the Docker CLI itself runs. */
@@ -86,9 +87,7 @@ final class ComposeReader {
     return new ComposeFiles(body, builder);
   }
 
-  /**
-   * Returns the values that the variable files of included files give to secrets, by their keys.
-   */
+  /** Returns, by secret key, the values that the env files of included files give to secrets. */
   private Map<String, String> ofIncludes(String stack, JsonNode model) throws IOException {
     Map<String, String> values = new HashMap<>();
     for (Map.Entry<String, JsonNode> secret : model.path("secrets").properties()) {
@@ -136,7 +135,7 @@ final class ComposeReader {
       return onlyByCompose(config.get().failure(), stack, profiles, settled);
     }
     JsonNode plain = config.get().model(MissingNode.getInstance());
-    // A fault in a Compose file must not turn it into a stack file.
+    // An error in a Compose file must not cause it to be read as a stack file.
     boolean needsCompose =
         settled.isEmpty()
             && FormatSigns.ofCompose(plain).isPresent()
@@ -175,7 +174,7 @@ final class ComposeReader {
     return model.put(FormatSigns.TAKEN_BY, "compose");
   }
 
-  /** The Docker CLI stands in for Compose where the two are known to agree. */
+  /** Accepts the Docker CLI's model in place of Compose's if the two are known to agree. */
   private ObjectNode withoutCompose(ObjectNode model) throws IOException {
     Survey survey = sources.survey();
     Optional<String> doubt =
@@ -204,7 +203,7 @@ final class ComposeReader {
     }
   }
 
-  /** The CLI fills an empty value from its environment, but no tool does so from {@code .env}. */
+  /** Undoes the Docker CLI's filling of empty values with variables from {@code .env}. */
   private static void keepEmpty(ObjectNode model, JsonNode composed, Set<String> fromFiles) {
     composed
         .path("services")

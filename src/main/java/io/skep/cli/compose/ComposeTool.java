@@ -16,9 +16,9 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * Docker Compose, as a plugin or a program of its own.
+ * Runs Docker Compose, as a CLI plugin or standalone, to parse files into a JSON model.
  *
- * @param legacy whether it is version 1, which Debian 12 has
+ * @param legacy whether it is version 1, which Debian 12 ships
  */
 record ComposeTool(Shell shell, Sources sources, List<String> program, boolean legacy) {
   private static final Pattern SERVICE_KEY = Pattern.compile("x-skep(?!-format|-context)");
@@ -26,7 +26,7 @@ record ComposeTool(Shell shell, Sources sources, List<String> program, boolean l
   static final String INSTALL =
       "install Docker Compose 2 or later, such as Docker's package docker-compose-plugin";
 
-  /** Remarks on what Compose would do itself, which say nothing about a swarm. */
+  /** Warnings about Compose's own behavior, which do not apply to a swarm. */
   private static final Pattern IRRELEVANT =
       Pattern.compile("`version` is obsolete|Compose does not support|sub-keys are not supported");
 
@@ -35,7 +35,7 @@ record ComposeTool(Shell shell, Sources sources, List<String> program, boolean l
     shell.find("docker").ifPresent(docker -> programs.add(List.of(docker, "compose")));
     shell.find("docker-compose").ifPresent(program -> programs.add(List.of(program)));
     Map<String, String> variables = new HashMap<>(shell.variables());
-    // Compose needs no engine to read files, but would log in to that of an SSH address.
+    // Compose needs no engine to read files, but would still log in to an ssh:// host.
     if (sources.survey().texts().values().stream()
         .noneMatch(text -> text.contains("DOCKER_HOST"))) {
       variables.put("DOCKER_HOST", "unix:///dev/null");
@@ -85,7 +85,7 @@ record ComposeTool(Shell shell, Sources sources, List<String> program, boolean l
             .anyMatch(text -> text.contains(ClusterSpecs.KEY));
   }
 
-  /** Lets Compose evaluate the files of variables, through a service that takes them all. */
+  /** Evaluates the env files with Compose, using a dummy service that lists every variable. */
   Map<String, String> variables(String stack, Map<Path, String> envFiles) throws IOException {
     List<String> names = EnvText.names(String.join("\n", envFiles.values()));
     Map<String, String> variables = new HashMap<>();
@@ -124,7 +124,7 @@ record ComposeTool(Shell shell, Sources sources, List<String> program, boolean l
       command.addAll(List.of("--env-file=" + joined, "config"));
     } else {
       envFiles.keySet().forEach(file -> command.add("--env-file=" + file));
-      // Names and references are left to the swarm, whose rules are those of docker stack deploy.
+      // The swarm checks names and references itself, by the rules of docker stack deploy.
       command.addAll(
           List.of(
               "--all-resources",
@@ -154,7 +154,7 @@ record ComposeTool(Shell shell, Sources sources, List<String> program, boolean l
         : new YamlTree(output.text()).mapping();
   }
 
-  /** Compose takes fewer names than a stack may have. */
+  /** Converts a stack name to a Compose project name, which allows fewer characters. */
   static String projectName(String stack) {
     return stack
         .toLowerCase(Locale.ROOT)

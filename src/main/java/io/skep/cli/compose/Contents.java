@@ -23,17 +23,17 @@ import java.util.Set;
 import java.util.function.Consumer;
 
 /**
- * Reads the contents of secrets and configs, byte for byte.
+ * Reads the contents of a Compose model's secrets and configs, byte for byte.
  *
- * @param variables those of {@code .env} that the shell does not have
- * @param included the values of the variables of secrets in included files, by the secrets' keys
+ * @param variables the variables of {@code .env} that the shell does not set
+ * @param included by secret key, the values from the env files of included Compose files
  */
 record Contents(
     Shell shell,
     Map<String, String> variables,
     Map<String, String> included,
     Consumer<String> warn) {
-  /** Returns them in base64 by key. One that is unreadable and unused leaves the model. */
+  /** Returns base64 contents by key. Removes unreadable, unused entries from the model. */
   ObjectNode of(ObjectNode model, String section) throws IOException {
     Set<String> used = new HashSet<>();
     model
@@ -82,7 +82,7 @@ record Contents(
     return bytes.length == 0 ? ofInclude.getBytes(UTF_8) : bytes;
   }
 
-  /** Returns the content in base64 if a swarm can store it, and describes the file in the model. */
+  /** Returns the content in base64, or marks in the model why a swarm cannot store it. */
   private Optional<String> file(ObjectNode declared, String section) throws IOException {
     Path file = shell.resolve(declared.path("file").asText().replace("$$", "$"));
     int limit = section.equals("secrets") ? PayloadSpecs.SECRET_LIMIT : PayloadSpecs.CONFIG_LIMIT;

@@ -10,13 +10,13 @@ import java.util.function.Consumer;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/** Names the keys that Compose reads differently from {@code docker stack deploy}. */
+/** Warns about the keys that Compose reads differently from {@code docker stack deploy}. */
 final class Disagreements {
-  /** Keys that the tools print in different shapes. */
+  /** Keys that the two tools print in different forms, and that cannot be compared directly. */
   private static final Set<String> SHAPES =
       Set.of("build", "depends_on", "devices", "shm_size", "extra_hosts", "ports");
 
-  /** Defaults and spellings of only one tool. */
+  /** Defaults and spellings that only one of the tools prints. */
   private static final Pattern NOISE =
       Pattern.compile(
           "(?s)(secrets|configs)\\.mode=.*|volumes\\.bind\\.create_host_path=.*|([^=]*\\.)?x-.*");
@@ -43,7 +43,7 @@ final class Disagreements {
     }
   }
 
-  /** Returns {@code path=value} for each value, regardless of the order of lists. */
+  /** Flattens an object to {@code path=value} entries, ignoring the order of lists. */
   private static Set<String> facts(String key, JsonNode object) {
     Set<String> facts = new HashSet<>();
     object

@@ -8,9 +8,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 
-/** The {@code docker build} for a service, where no current Compose is installed. */
+/** Creates a service's {@code docker build} command, for hosts without Compose 2 or later. */
 final class DockerBuild {
-  /** The options for all keys that Compose 1 and {@code docker stack config} pass on. */
+  /** The option for each build key that Compose 1 and {@code docker stack config} pass on. */
   private static final Map<String, String> OPTIONS =
       Map.of(
           "args", "--build-arg",

@@ -15,7 +15,7 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
-/** What can be told of a file of variables without Compose, which alone knows its whole syntax. */
+/** Parses the simple lines of an env file. Only Compose itself knows the full syntax. */
 final class EnvText {
   private static final String NAME = "[ \\t]*(?:export[ \\t]+)?([A-Za-z_]\\w*)[ \\t]*";
   private static final Pattern ASSIGNED = Pattern.compile("(?m)^" + NAME + "[=:]");
@@ -25,7 +25,7 @@ final class EnvText {
 
   private EnvText() {}
 
-  /** Reads the file, whose comments may be in any code page. */
+  /** Reads the file, tolerating comments in any encoding. */
   static String read(Path file) throws IOException {
     try {
       return TextFile.read(file);
@@ -39,7 +39,7 @@ final class EnvText {
     }
   }
 
-  /** Returns at least the names that the text assigns to. */
+  /** Returns all names that the text assigns to, and possibly some false matches. */
   static List<String> names(String text) {
     return ASSIGNED.matcher(text).results().map(match -> match.group(1)).distinct().toList();
   }
@@ -60,7 +60,7 @@ final class EnvText {
     return values;
   }
 
-  /** Returns the number of the first line that {@link #plainValues} would pass over. */
+  /** Returns the number of the first line that {@link #plainValues} cannot parse. */
   static Optional<Integer> firstIntricateLine(String text) {
     List<String> lines = text.lines().toList();
     return IntStream.range(0, lines.size())

@@ -20,22 +20,18 @@ import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/**
- * Has Docker's tools build the images of a stack: Compose 2 or later, else {@code docker build}.
- */
+/** Builds a stack's images with Compose 2 or later, or else with {@code docker build}. */
 public final class ImageBuilder {
   private final Builds builds;
   private final String project;
   private final Shell shell;
+
+  /** The command that runs Compose 2 or later; empty if it is not installed. */
   private final List<String> compose;
+
+  /** The variables of {@code .env} that the shell does not set. */
   private final Map<String, String> fromFiles;
 
-  /**
-   * Creates a builder.
-   *
-   * @param compose the command of a current Compose; empty if there is none
-   * @param fromFiles the variables of {@code .env} that the shell does not have
-   */
   ImageBuilder(
       Builds builds,
       String project,
@@ -49,26 +45,26 @@ public final class ImageBuilder {
     this.fromFiles = fromFiles;
   }
 
-  /** Returns the images of all services with {@code build}, as the model spells them. */
+  /** Returns the image names of all services with {@code build}, as written in the files. */
   public Set<String> images() {
     return builds.images();
   }
 
-  /** Returns those that the files do not name, and that therefore are in no registry. */
+  /** Returns the images whose names were generated, and which are therefore in no registry. */
   public Set<String> unnamedImages() {
     return builds.namedHere();
   }
 
-  /** Returns the further names that {@code build.tags} gives an image. */
+  /** Returns the additional names that {@code build.tags} gives an image. */
   public List<String> furtherNames(String image) {
     return builds.furtherNames(image);
   }
 
   /**
-   * Builds the images under their {@linkplain BuildTag build tags}, with the tools' output on the
-   * standard error of this process. One is built at a time, as it may start from another.
+   * Builds the images under temporary {@linkplain BuildTag build tags}, with the tools' output on
+   * standard error. Builds one at a time, because an image may be the base of another.
    *
-   * @param toEngine gives a process the variables that lead it to the engine
+   * @param toEngine sets the variables that point a process at the engine
    * @throws CommandFailed if a build fails
    */
   public void build(String id, Consumer<ProcessBuilder> toEngine, Consumer<String> warn) {
@@ -77,7 +73,7 @@ public final class ImageBuilder {
       Runtime.getRuntime().addShutdownHook(new Thread(() -> delete(folder)));
       try {
         ObjectNode model = tagged(id, folder, warn);
-        // The user's own files may be a pipe, or a stack file that Compose refuses.
+        // Write a new file, because the user's may be a pipe, or a stack file that Compose refuses.
         Path file = Files.writeString(folder.resolve("compose.json"), model.toString());
         for (Map.Entry<String, JsonNode> service : model.path("services").properties()) {
           run(service.getKey(), command(file, service.getKey(), service.getValue()), toEngine);
@@ -94,7 +90,7 @@ public final class ImageBuilder {
     try {
       Directories.delete(folder);
     } catch (IOException _) {
-      // It stays in the temporary directory, where only this user can enter it.
+      // The directory is left behind, but only this user can enter it.
     }
   }
 
@@ -141,7 +137,7 @@ public final class ImageBuilder {
     return command;
   }
 
-  /** A script passes the words, since Java would encode them by the locale. */
+  /** Runs a build through a shell script, because Java would encode arguments by the locale. */
   private void run(String service, List<String> command, Consumer<ProcessBuilder> toEngine)
       throws IOException {
     ProcessBuilder tool =
@@ -151,9 +147,9 @@ public final class ImageBuilder {
             .redirectError(ProcessBuilder.Redirect.INHERIT);
     toEngine.accept(tool);
     tool.environment().remove("COMPOSE_ENV_FILES");
-    // Any builder of buildx but that of the engine would keep the images to itself.
+    // Only the engine's own buildx builder stores the images in the engine.
     tool.environment().put("BUILDX_BUILDER", "default");
-    // An attestation has the time of the build, so unchanged sources would give another image ID.
+    // An attestation includes the build time, so unchanged sources would get a new image ID.
     tool.environment().putIfAbsent("BUILDX_NO_DEFAULT_ATTESTATIONS", "1");
     Map<String, String> passed = new HashMap<>(fromFiles);
     passed.keySet().retainAll(builds.variables());

@@ -13,7 +13,7 @@ import java.util.function.Function;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** Spells out the short forms that Compose 1 leaves in the model that it has checked and merged. */
+/** Expands the short syntax that Compose 1 leaves in its output to the long syntax of Compose 2. */
 final class LegacyModel {
   private static final JsonNodeFactory JSON = JsonNodeFactory.instance;
   private static final Pattern PORT =
@@ -75,7 +75,7 @@ final class LegacyModel {
     }
   }
 
-  /** Reads {@code [[ADDRESS:]PUBLISHED:]TARGET[/PROTOCOL]}; other text is left to be refused. */
+  /** Parses {@code [[ADDRESS:]PUBLISHED:]TARGET[/PROTOCOL]}; returns other text unchanged. */
   static JsonNode port(String text) {
     Matcher parts = PORT.matcher(text);
     if (!parts.matches()) {
@@ -100,7 +100,7 @@ final class LegacyModel {
         .put("source", parts[0])
         .put("target", parts[1]);
     if (text.startsWith("/")) {
-      mount.putObject("bind"); // So later versions say that a missing path is created.
+      mount.putObject("bind"); // In later versions, this means that a missing path is created.
     }
     for (String option : (parts.length > 2 ? parts[2] : "rw").split(",", -1)) {
       switch (option) {

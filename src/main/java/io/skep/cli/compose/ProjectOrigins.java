@@ -13,14 +13,14 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/** Adds the {@link ProjectOrigin} to a model. */
+/** Adds the project's name, directory and non-empty bind mount sources to a Compose model. */
 final class ProjectOrigins {
   private static final Pattern VARIABLE =
       Pattern.compile("\\$(?:\\{(\\w+)(?::?-([^}]*))?[^}]*}|(\\w+))");
 
   private ProjectOrigins() {}
 
-  /** The name is that of COMPOSE_PROJECT_NAME, of the files, or of their directory. */
+  /** The name comes from COMPOSE_PROJECT_NAME, else from the files, else from their directory. */
   static void addTo(ObjectNode model, Sources sources, UnaryOperator<String> variable) {
     String chosen = variable.apply("COMPOSE_PROJECT_NAME");
     String declared = expanded(sources.survey().declaredName(), variable);
@@ -67,7 +67,7 @@ final class ProjectOrigins {
         return entries.anyMatch(entry -> !entry.getFileName().toString().startsWith(".git"));
       }
     } catch (IOException e) {
-      return true; // A database's directory is closed to its user.
+      return true; // Assume data, because a database's directory is often unreadable.
     } catch (InvalidPathException e) {
       return false;
     }

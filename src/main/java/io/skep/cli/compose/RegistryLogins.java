@@ -44,7 +44,7 @@ public final class RegistryLogins {
             .map(service -> service.path("image").asText()));
   }
 
-  /** The same for these images, with the logins of this command's user. */
+  /** Returns {@code X-Registry-Auth} values for these images, with the current user's logins. */
   public static ObjectNode of(Stream<String> images, Consumer<String> warn) throws IOException {
     return new RegistryLogins(Shell.current(), warn).of(images);
   }

@@ -16,7 +16,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** The directory, variables and input of the command, and the programs on its {@code PATH}. */
+/** This command's working directory, environment and input; runs other programs with them. */
 record Shell(Path directory, Map<String, String> variables, InputStream input) {
   private static final Duration TIMEOUT = Duration.ofSeconds(120);
   private static final int MAX_OUTPUT_BYTES = 64 << 20;
@@ -55,14 +55,14 @@ record Shell(Path directory, Map<String, String> variables, InputStream input) {
         .findFirst();
   }
 
-  /** Returns a variable as it is, which Java would decode by the locale. */
+  /** Returns a variable's raw bytes, which Java would otherwise decode by the locale. */
   byte[] bytes(String name) throws IOException {
     return isAscii(variable(name)) || !name.matches("\\w+")
         ? variable(name).getBytes(UTF_8)
         : run(List.of("/bin/sh", "-c", "printf %s \"${" + name + "}\""), "").bytes();
   }
 
-  /** Runs a program with further variables, whose names must be plain words. */
+  /** Runs a program with extra variables, whose names must be valid shell identifiers. */
   ToolOutput runWith(Map<String, String> further, List<String> command) throws IOException {
     Map<String, String> all = new HashMap<>(variables);
     StringBuilder script = new StringBuilder();
@@ -83,7 +83,7 @@ record Shell(Path directory, Map<String, String> variables, InputStream input) {
             script + "exec \"$@\"\n");
   }
 
-  /** Returns the word as a script has to spell it. */
+  /** Quotes a word for a POSIX shell. */
   static String quoted(String word) {
     return "'" + word.replace("'", "'\\''") + "'";
   }

@@ -21,8 +21,9 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * The files as Docker's tools get them. If one is piped in or is not plain UTF-8, the tools read a
- * private mirror of the directories, with converted copies and links to everything else.
+ * The Compose and env files as they are passed to Docker's tools. If one is piped in or is not
+ * plain UTF-8, the tools read a private mirror of the directory tree, with converted copies of
+ * these files and links to everything else.
  */
 final class Sources implements AutoCloseable {
   private final Path temporary;
@@ -73,12 +74,12 @@ final class Sources implements AutoCloseable {
     return compose.stream().map(this::seen).toList();
   }
 
-  /** Returns the files with the variables for interpolation, in order, and their text. */
+  /** Returns the env files for interpolation, in order, with their text. */
   Map<Path, String> envFiles() {
     return envFilesAfter(Map.of());
   }
 
-  /** Returns the same after the files of an include, which they override. */
+  /** Like {@link #envFiles}, but preceded by an include's env files, which they override. */
   Map<Path, String> envFilesAfter(Map<Path, String> included) {
     Map<Path, String> files = new LinkedHashMap<>();
     included.forEach((file, text) -> files.put(seen(file), text));
@@ -86,12 +87,12 @@ final class Sources implements AutoCloseable {
     return files;
   }
 
-  /** Writes a file that only this user can reach, and that is removed with the mirror. */
+  /** Writes a private temporary file, which {@link #close} deletes. */
   Path scratch(String name, String text) throws IOException {
     return Files.writeString(temporary.resolve(name), text);
   }
 
-  /** Returns a tool's text with the paths that the user knows. */
+  /** Replaces mirror paths in a tool's output with the user's original paths. */
   String original(String text) {
     return text.replace(mirror + "/", "/").replace(mirror.toString(), "/");
   }
@@ -109,11 +110,11 @@ final class Sources implements AutoCloseable {
     if (Files.exists(copy)) {
       throw new IOException("- is named twice (expected: one file from standard input)");
     }
-    // More than TextFile takes, so that it refuses what is too long.
+    // Reads more than TextFile's size limit, so that oversized input is refused, not truncated.
     return Files.write(copy, shell.input().readNBytes(32 << 20));
   }
 
-  /** Gives piped text a name in the project's directory. */
+  /** Returns the file's path, or for piped input a placeholder in the project directory. */
   private Path place(Path file) {
     if (file.equals(ChosenFiles.STANDARD_INPUT) || file.startsWith("/dev/stdin")) {
       return directory.resolve("(standard input)");
@@ -144,7 +145,7 @@ final class Sources implements AutoCloseable {
     }
   }
 
-  /** Comes after all copies, so that nothing is ever written through a link. */
+  /** Links all other files. Runs after the copies, so that nothing is written through a link. */
   private void link() throws IOException {
     Set<Path> parents = new HashSet<>();
     survey

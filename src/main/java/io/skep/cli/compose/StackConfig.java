@@ -30,7 +30,7 @@ final class StackConfig {
     this.output = output;
   }
 
-  /** Returns nothing if there is no Docker CLI with that command, which came with version 23. */
+  /** Returns empty if there is no Docker CLI with this command, which was added in version 23. */
   static Optional<StackConfig> run(Shell shell, Sources sources, Map<String, String> variables)
       throws IOException {
     Optional<String> docker = shell.find("docker");
@@ -40,7 +40,7 @@ final class StackConfig {
     // The CLI would otherwise ask the current context's engine for its version.
     List<String> command =
         new ArrayList<>(List.of(docker.get(), "--host=unix:///dev/null", "stack", "config"));
-    // The value is a line of CSV.
+    // The CLI parses the value as a line of CSV, so quote it.
     sources
         .composeFiles()
         .forEach(
@@ -61,9 +61,10 @@ final class StackConfig {
   }
 
   /**
-   * Returns the model as Compose would print it.
+   * Returns the parsed files in the form that Compose would print.
    *
-   * @param composed Compose's model of the same files, if there is one, for the addresses of ports
+   * @param composed Compose's model of the same files, or a missing node; supplies the host
+   *     addresses of ports, which the CLI drops
    */
   ObjectNode model(JsonNode composed) throws IOException {
     ObjectNode model =
@@ -103,7 +104,7 @@ final class StackConfig {
     for (JsonNode port : ports) {
       List<JsonNode> same =
           byPort.getOrDefault(port.path("published").asInt() + ":" + target(port), List.of());
-      // In a stack, a later file's port replaces an earlier one's, which Compose keeps beside it.
+      // In a stack, a later file's port replaces an earlier file's, whereas Compose keeps both.
       if (same.isEmpty() || !same.getLast().has("host_ip")) {
         result.add(port);
       } else {

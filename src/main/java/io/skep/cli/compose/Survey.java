@@ -21,7 +21,8 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
- * Finds the text files that Docker's tools will open, and signs that only Compose can read them.
+ * Scans Compose files before Docker's tools parse them. Finds the other text files that the tools
+ * will open, and syntax that only Docker Compose can read.
  */
 final class Survey {
   private static final Pattern VARIABLE = Pattern.compile("\\$(\\{[^}]*}+|\\w+)");
@@ -35,32 +36,32 @@ final class Survey {
   private final Set<String> intricate = new TreeSet<>();
   private final Map<String, JsonNode> volumes = new TreeMap<>();
   private final Map<String, List<Path>> includedEnv = new HashMap<>();
+
+  /** The format, project name and Docker context as written in the files; empty if absent. */
   private String declaredFormat = "";
+
   private String declaredName = "";
   private String declaredContext = "";
   private boolean needsCompose;
 
-  /** Returns the text of each file, with plain line ends and no byte order mark. */
+  /** Returns the text of each file, with LF line ends and no byte order mark. */
   Map<Path, String> texts() {
     return texts;
   }
 
-  /** Returns the references to files that do not depend on a directory, as they are written. */
+  /** Returns the file references that are absolute paths, as written. */
   Set<String> absoluteReferences() {
     return absolute;
   }
 
-  /** Returns the format that the files name; empty if they name none. */
   String declaredFormat() {
     return declaredFormat;
   }
 
-  /** Returns the name that the files give their project, as it is written; empty for none. */
   String declaredName() {
     return declaredName;
   }
 
-  /** Returns the Docker context that the files name, as it is written; empty for none. */
   String declaredContext() {
     return declaredContext;
   }
@@ -70,24 +71,24 @@ final class Survey {
     return needsCompose;
   }
 
-  /** Returns the paths of what {@code docker stack config} leaves out without a word. */
+  /** Returns the keys that {@code docker stack config} silently drops. */
   Set<String> lostInStacks() {
     return lostInStacks;
   }
 
-  /** Returns the first line of each {@code env_file} that the Docker CLI takes too literally. */
+  /** Locates the first line of each {@code env_file} that only Compose would interpret. */
   Set<String> intricateEnvFiles() {
     return intricate;
   }
 
-  /** Returns the last declaration of each top-level volume, as it is written. */
+  /** Returns the last declaration of each top-level volume, as written. */
   Map<String, JsonNode> volumes() {
     return volumes;
   }
 
   /**
-   * Returns the files with variables that belong to the included file which declares a secret, and
-   * their text; later ones override. None for a secret of the project's own files.
+   * Returns the env files of the included file that declares a secret, with their text; later ones
+   * override. Empty for a secret that the project's own files declare.
    */
   Map<Path, String> envFilesOf(String secret) {
     Map<Path, String> files = new LinkedHashMap<>();
@@ -114,7 +115,7 @@ final class Survey {
     try {
       yaml = new YamlTree(text);
     } catch (IOException e) {
-      // Docker's tools decide what is valid, and say where it is not.
+      // Leave it to Docker's tools to report invalid YAML.
       declaredContext = ProjectContext.ofText(text).orElse(declaredContext);
       return;
     }
@@ -132,7 +133,7 @@ final class Survey {
       String context = document.path(ProjectContext.KEY).asText(declaredContext);
       follow(document, directory, env);
       document.path("secrets").forEachEntry((key, _) -> includedEnv.putIfAbsent(key, env));
-      // Those of an included file do not count.
+      // Restore both, because the name and context of an included file do not count.
       declaredName = name;
       declaredContext = context;
     }
@@ -177,7 +178,7 @@ final class Survey {
         followEnv(usual, home);
       }
     }
-    // Last, as a file is surveyed only once, and an included one needs its variables.
+    // Follow "extends" last: each file is scanned only once, and an include needs its env files.
     for (JsonNode base : document.path("services").findValues("extends")) {
       for (Path file : files(base.path("file"), directory)) {
         addCompose(file, TextFile.read(file), Objects.requireNonNull(file.getParent()));
@@ -218,7 +219,7 @@ final class Survey {
     return List.of(file);
   }
 
-  /** Returns the text files that a name could mean, in which a star stands for each variable. */
+  /** Returns the text files that match a name in which each variable was replaced by "*". */
   private static List<Path> candidates(String name, Path directory) {
     Stream<Path> found = name.startsWith("/") ? Stream.empty() : Stream.of(directory);
     for (String part : name.split("/", -1)) {

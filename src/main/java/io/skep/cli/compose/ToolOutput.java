@@ -6,7 +6,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
-/** What one of Docker's tools has printed. */
+/** The exit status and output of the Docker CLI, Compose or a credential helper. */
 record ToolOutput(Subprocess.Result result) {
   private static final Pattern LOGGED =
       Pattern.compile("time=\"[^\"]*\" level=(\\w+) msg=\"(.*)\"");
@@ -33,7 +33,6 @@ record ToolOutput(Subprocess.Result result) {
         .toList();
   }
 
-  /** Returns why the tool failed, in one line. */
   String failure() {
     String said =
         result

@@ -19,7 +19,7 @@ import org.yaml.snakeyaml.nodes.NodeTuple;
 import org.yaml.snakeyaml.nodes.ScalarNode;
 import org.yaml.snakeyaml.nodes.SequenceNode;
 
-/** Reads YAML with its aliases, and takes no word for a date, a truth value or a time of day. */
+/** Parses YAML into JSON trees. Resolves aliases, and keeps dates, times and yes/no as strings. */
 final class YamlTree {
   private static final JsonNodeFactory JSON = JsonNodeFactory.instance;
   private static final int DEEPEST = 60;
@@ -57,7 +57,7 @@ final class YamlTree {
     return mergeTags;
   }
 
-  /** Returns a copy in which each key and string is changed. */
+  /** Returns a copy with the function applied to each key and string. */
   static JsonNode withTexts(JsonNode json, UnaryOperator<String> change) {
     if (json.isObject()) {
       ObjectNode copy = JSON.objectNode();

@@ -8,8 +8,8 @@ import java.nio.file.Path;
 import java.util.regex.Pattern;
 
 /**
- * Tells a typed command from a line of a script. A script that was started at a terminal passes
- * that terminal on, and must not stop at a question that its author has never seen.
+ * Detects whether a person typed this command or a script runs it. A script started at a terminal
+ * inherits that terminal, and must not block on a prompt that its author has never seen.
  */
 final class Caller {
   private static final Pattern SKEP =
@@ -18,8 +18,9 @@ final class Caller {
   private Caller() {}
 
   /**
-   * Whether this command was typed. A shell starts a process group for each line, so the group's
-   * leader has what was typed: this command, perhaps after a word such as sudo, or else a script.
+   * Whether this command was typed. An interactive shell starts a process group for each line, so
+   * the group leader's command line is what was typed: this command, perhaps after sudo, or a
+   * script.
    */
   static boolean isPerson() {
     try {
@@ -29,13 +30,13 @@ final class Caller {
         return false;
       }
       Status leader = Status.of("self").leader();
-      // sudo may run its command in a group of its own, on a terminal of its own.
+      // sudo may run its command in a new process group, on a new terminal.
       while (leader.isChildOf("sudo")) {
         leader = Status.of(leader.parent()).leader();
       }
       return !leader.isChildOf("sshd") && SKEP.matcher(read(leader.group(), "cmdline")).find();
     } catch (IOException _) {
-      return Terminal.isAttached(); // Without /proc, that is all that is known.
+      return Terminal.isAttached(); // Without /proc, fall back to checking for a terminal.
     }
   }
 

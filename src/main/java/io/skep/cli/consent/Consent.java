@@ -14,8 +14,8 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
 /**
- * The rule of all commands that change or remove something: {@code --dry-run} previews, a command
- * that was typed at a terminal previews and asks, and {@code --yes} skips the question.
+ * The confirmation options of all commands that change or remove something: {@code --dry-run} only
+ * previews, a typed command previews and asks, and {@code --yes} skips the question.
  */
 public final class Consent {
   @Option(names = "--dry-run", description = "show what would happen, and change nothing")
@@ -33,13 +33,12 @@ public final class Consent {
   public enum InScript {
     ACTS,
     PREVIEWS,
-    /** Asks if the script has a terminal, and else acts. */
+    /** Asks if the script has a terminal, and otherwise acts. */
     ASKS_OR_ACTS,
-    /** Asks if the script has a terminal, and else fails. */
+    /** Asks if the script has a terminal, and otherwise fails. */
     ASKS_OR_FAILS
   }
 
-  /** Returns where a preview goes. */
   public PrintWriter text() {
     return Terminal.text(spec);
   }
@@ -48,13 +47,13 @@ public final class Consent {
     return spec.commandLine().getParseResult().matchedOptionValue("--json", false);
   }
 
-  /** Whether anybody is going to read a preview before the change. */
+  /** Whether a preview should be printed before the change. */
   public boolean needsPreview(InScript script) {
     return dryRun || (!yes && (script != InScript.ACTS || Caller.isPerson()));
   }
 
   /**
-   * Returns whether to make the change whose preview has been printed.
+   * Returns whether to make the change whose preview was printed, asking the user if needed.
    *
    * @throws CommandFailed if the answer is no, or if one is needed and nobody can give it
    */
@@ -69,7 +68,7 @@ public final class Consent {
     boolean asks =
         switch (script) {
           case ACTS -> Caller.isPerson();
-          case PREVIEWS -> Terminal.isAttached() && Caller.isPerson(); // not in front of a pager
+          case PREVIEWS -> Terminal.isAttached() && Caller.isPerson(); // not when piped to a pager
           case ASKS_OR_ACTS, ASKS_OR_FAILS -> Terminal.isAttached() || Caller.isPerson();
         };
     if (asks) {
@@ -90,7 +89,7 @@ public final class Consent {
   }
 
   /**
-   * Returns whether to make a change that has no plan, and whose preview is one sentence.
+   * Prints a one-sentence preview, and returns whether to make the change.
    *
    * @param action completes "This will", such as "remove the subscription audit"
    */
@@ -106,7 +105,7 @@ public final class Consent {
     return isGiven("Continue?", script);
   }
 
-  /** The same for a command that acts at once in a script. */
+  /** Like {@link #allows(String, InScript)}, for a command that does not ask in a script. */
   public boolean allows(String action) {
     return allows(action, InScript.ACTS);
   }
@@ -121,7 +120,7 @@ public final class Consent {
     return isYes(String.valueOf(Objects.requireNonNull(System.console()).readLine()));
   }
 
-  /** Java has no console while the output is redirected. */
+  /** Asks on /dev/tty, because Java has no console while the output is redirected. */
   private boolean agreesBesidePipe(String question) {
     text().flush();
     try (RandomAccessFile terminal = new RandomAccessFile("/dev/tty", "rw")) {

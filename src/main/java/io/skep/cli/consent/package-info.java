@@ -1,4 +1,4 @@
-/** Previews and questions before a command changes something. */
+/** Previews and confirmation prompts before a command changes something. */
 @NullMarked
 package io.skep.cli.consent;
 

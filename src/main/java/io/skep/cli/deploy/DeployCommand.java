@@ -136,7 +136,7 @@ public final class DeployCommand implements Callable<Integer> {
     try (ApiClient client = api.connect()) {
       return client.get("/services?filters=" + UrlText.encode(filters));
     } catch (CommandFailed failure) {
-      // One who may read no service can deploy only a new stack.
+      // A user who may not list services can only deploy a new stack.
       if (failure.status() == 403) {
         return PlainJson.MAPPER.createArrayNode();
       }
@@ -144,10 +144,10 @@ public final class DeployCommand implements Callable<Integer> {
     }
   }
 
-  /** Returns the id of the node that this command talks to; empty if it does not tell. */
+  /** Returns the ID of the node that this command talks to; empty on failure or timeout. */
   private String node() {
     try (ApiClient client = api.connect()) {
-      // The answer includes that of the engine, which may hang.
+      // The response includes the engine's info, and the engine may hang.
       return CompletableFuture.supplyAsync(
               () -> client.get("/info").at("/Swarm/NodeID").asText(), Background::start)
           .orTimeout(INFO_SECONDS, TimeUnit.SECONDS)
@@ -182,7 +182,7 @@ public final class DeployCommand implements Callable<Integer> {
       body.withObject("/compose").put(StackSpec.UPDATE_IMAGES, true);
     }
     if (takeOver) {
-      body.put("takeOver", true); // An earlier manager refuses the field.
+      body.put("takeOver", true); // Sent only if set, because an older manager refuses the field.
     }
     if (takeOver || body.path("compose").findValuesAsText("type").contains("bind")) {
       body.withObject("/compose/" + ProjectOrigin.KEY).put("node", node());

@@ -119,7 +119,7 @@ public final class DeploymentCommands {
       String id = which;
       if (consent.needsPreview(InScript.ACTS)) {
         JsonNode found = client.get(path(which));
-        id = found.path("id").asText(); // A newer one may start while the question is open.
+        id = found.path("id").asText(); // A newer deployment may start during the prompt.
         table(List.of(found)).print(consent.text());
       }
       if (!consent.allows(

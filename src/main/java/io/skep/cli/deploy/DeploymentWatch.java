@@ -19,7 +19,7 @@ import java.util.Map;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Predicate;
 
-/** Follows a deployment to its end, with a line for each step. It outlasts a failover. */
+/** Polls a deployment until it ends, also through a failover, and prints each step. */
 final class DeploymentWatch {
   static final String PATH = "/skep/v1/deployments";
 
@@ -31,7 +31,7 @@ final class DeploymentWatch {
   private static final Duration MIN_PAUSE = Duration.ofMillis(100);
   private static final Duration MAX_PAUSE = Duration.ofMillis(500);
 
-  /** The pause between two questions is the time waited so far, divided by this. */
+  /** The poll interval is the elapsed time divided by this, within the two bounds above. */
   private static final int WAITED_PER_PAUSE = 100;
 
   private static final Duration PATIENCE = Duration.ofMinutes(2);
@@ -40,7 +40,6 @@ final class DeploymentWatch {
   private final PrintWriter out;
   private final Map<String, String> said = new HashMap<>();
 
-  /** Creates a watch that tells people here what happens. */
   DeploymentWatch(ApiClient client, PrintWriter out) {
     this.client = client;
     this.out = out;
@@ -78,8 +77,8 @@ final class DeploymentWatch {
   }
 
   /**
-   * Returns the deployment with this ID, or a stack's newest. It waits only for a leader, so that a
-   * wrong socket or a worker fails at once.
+   * Returns the deployment with this ID, or a stack's newest. Retries only while there is no
+   * leader, so that a wrong socket or a worker node fails immediately.
    */
   ObjectNode find(String which) {
     return get(which, failure -> String.valueOf(failure.getMessage()).contains(NO_LEADER));
@@ -131,7 +130,7 @@ final class DeploymentWatch {
     }
   }
 
-  /** A transfer gets a line for each tenth, so that the log of a pipeline stays short. */
+  /** Prints an image's transfers in steps of 10 %, so that a CI log stays short. */
   private void image(JsonNode image) {
     String name = "image " + image.path("name").asText();
     if (state(image).equals("done")) {
@@ -168,7 +167,7 @@ final class DeploymentWatch {
     return of.path("state").asText().replace('_', ' ');
   }
 
-  /** Says how a deployment stands, and adds the output of the task that has failed it. */
+  /** Prints the deployment's outcome, and the output of the task that made it fail. */
   void conclude(ObjectNode deployment) {
     String outcome =
         switch (deployment.path("state").asText()) {

@@ -19,12 +19,12 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
-/** Has the manager's engine ask registries what the tags of a stack stand for. */
+/** Resolves a stack's image tags to digests, by having the manager's engine query registries. */
 final class ImageDigests {
-  /** Where the body of a deployment has what the client knows of its images. */
+  /** The JSON pointer to the client's hints about images in a deploy request. */
   static final String HINTS = "/compose/x-skep-images";
 
-  /** An engine that hangs never answers, while one that works gives up on a registry sooner. */
+  /** Guards against a hung engine; a working one times out on the registry sooner. */
   private static final int LIMIT_SECONDS = 60;
 
   private static final int LONGEST_REFUSAL = 2000;
@@ -33,10 +33,10 @@ final class ImageDigests {
   private ImageDigests() {}
 
   /**
-   * Adds the field {@code images} to the body of a deployment, and what registries have said
-   * instead of a digest, from which the plan decides.
+   * Adds the resolved {@code images} to a deploy request, and the registries' errors as hints, so
+   * that the manager can decide how to proceed.
    *
-   * @param built the images for which no registry may be asked
+   * @param built the locally built images, which must not be looked up
    */
   static void addTo(ObjectNode body, ApiClient client, Set<String> built) {
     Map<String, CompletableFuture<JsonNode>> answers = new TreeMap<>();
@@ -61,7 +61,7 @@ final class ImageDigests {
                 .set(image, answer.join()));
   }
 
-  /** Returns the registry's description of the image, or else the words of its refusal. */
+  /** Returns the registry's descriptor of the image, or else its error message as a text node. */
   private static JsonNode ask(ApiClient client, String image, String auth) {
     try (Response response =
         client.send(
@@ -73,14 +73,14 @@ final class ImageDigests {
     } catch (CommandFailed failure) {
       String words = PlainText.shortened(String.valueOf(failure.getMessage()), LONGEST_REFUSAL);
       return failure.status() == 0 || words.startsWith("authorization denied")
-          ? NO_ANSWER // These are not the registry's words.
+          ? NO_ANSWER // This error is not from the registry.
           : TextNode.valueOf(withCode(failure.status(), words));
     } catch (IOException e) {
       return NO_ANSWER;
     }
   }
 
-  /** Some registries say it by their status alone. */
+  /** Prefixes a vague message with its cause, which some registries give only by HTTP status. */
   private static String withCode(int status, String words) {
     boolean isVague = PullFailure.ofAnswer(words) == PullFailure.OTHER;
     return switch (isVague ? status : 0) {

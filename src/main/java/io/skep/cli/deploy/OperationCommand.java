@@ -19,7 +19,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Spec;
 
-/** {@code skep stop}, {@code start} and {@code restart}: one deployment for each stack. */
+/** {@code skep stop}, {@code start} and {@code restart}, each run as one deployment per stack. */
 public abstract class OperationCommand implements Callable<Integer> {
   private static final String EXIT_CODES =
       "Exit code: 0 done, 1 refused, 4 failed or not confirmed by a node, 5 outcome unknown.";
@@ -33,7 +33,6 @@ public abstract class OperationCommand implements Callable<Integer> {
 
   private OperationCommand() {}
 
-  /** {@code skep stop}. */
   @Command(
       name = "stop",
       description = {
@@ -43,13 +42,11 @@ public abstract class OperationCommand implements Callable<Integer> {
       })
   public static final class Stop extends OperationCommand {}
 
-  /** {@code skep start}. */
   @Command(
       name = "start",
       description = {"Start stopped stacks or services in the order of depends_on.", EXIT_CODES})
   public static final class Start extends OperationCommand {}
 
-  /** {@code skep restart}. */
   @Command(
       name = "restart",
       description = {

@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 
-/** The options and the course that {@code skep deploy} shares with undos, stops and starts. */
+/** The options and steps (plan, confirm, start, follow) of commands that run a deployment. */
 public final class RolloutOptions {
   private static final Pattern BUSY = Pattern.compile("has the deployment (\\w+) under way");
   private static final Duration USUAL_WAIT = Duration.ofMinutes(10);
@@ -59,19 +59,18 @@ public final class RolloutOptions {
   boolean waits;
 
   /**
-   * The stack, and the route that starts its deployment.
+   * The stack, and the API path that starts its deployment.
    *
-   * @param planned runs after each plan, and may refuse it by throwing {@link CommandFailed}
-   * @param accepted runs once a plan is being carried out, or has nothing to do
+   * @param planned runs after each plan, and may reject it by throwing {@link CommandFailed}
+   * @param accepted runs once the deployment has started, or the plan has no changes
    */
   public record Target(String stack, String path, Runnable planned, Runnable accepted) {
-    /** One that takes every plan. */
     public Target(String stack, String path) {
       this(stack, path, () -> {}, () -> {});
     }
   }
 
-  /** Shows the plan of a request, sends it and follows the deployment; returns the exit code. */
+  /** Shows the request's plan, sends it and follows the deployment; returns the exit code. */
   public int run(
       CommandSpec command,
       ApiClientOptions api,
@@ -81,7 +80,7 @@ public final class RolloutOptions {
       Consent consent) {
     body.put("message", message).put("timeout", timeout).put("allowPending", allowPending);
     if (overlap != null) {
-      body.put("overlap", overlap); // An earlier manager refuses the field.
+      body.put("overlap", overlap); // Sent only if set, because an older manager refuses it.
     }
     PrintWriter out = consent.text();
     ObjectNode result = PlainJson.MAPPER.createObjectNode().put("stack", target.stack());
@@ -111,7 +110,7 @@ public final class RolloutOptions {
     }
   }
 
-  /** Pauses if the failure is another deployment that is worth waiting for; else throws it. */
+  /** With --wait, sleeps if another deployment blocks this one; otherwise rethrows. */
   private void awaitTurn(CommandFailed failure, PrintWriter out, ObjectNode result, long end) {
     Matcher busy = BUSY.matcher(String.valueOf(failure.getMessage()));
     if (failure.status() != 409 || !busy.find()) {

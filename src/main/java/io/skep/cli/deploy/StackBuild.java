@@ -26,12 +26,12 @@ import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 /**
- * The build of a stack's images on the engine of the manager that the command talks to. Each is
- * built under a {@link BuildTag}, by which the plan finds it. It gets its usual name only when its
- * deployment has started, so nobody else deploys a build that has failed in part or was declined.
+ * Builds a stack's images on the engine of the manager that the command talks to. Each image is
+ * built under a temporary {@link BuildTag}, by which the plan finds it. It gets its regular name
+ * only once its deployment has started, so that nobody else deploys a failed or declined build.
  */
 final class StackBuild implements AutoCloseable {
-  /** A build tag of this age was left by a command that was killed. */
+  /** A build tag this old was left behind by a command that was killed. */
   private static final Duration MAX_TAG_AGE = Duration.ofDays(2);
 
   private final ApiClientOptions api;
@@ -39,10 +39,10 @@ final class StackBuild implements AutoCloseable {
   private final Consumer<String> warn;
   private final String id = BuildTag.newId(Instant.now(), new SecureRandom());
 
-  /** The names that each build gets when it is released, the image's own first. */
+  /** By image, the names that its build gets in the end: the image's own, then extra tags. */
   private final Map<String, List<String>> names = new TreeMap<>();
 
-  /** For managers that go by the names alone: the images that these have been lent to. */
+  /** Images whose regular name was set early, for managers that do not support build tags. */
   private final Set<String> lent = new TreeSet<>();
 
   StackBuild(ApiClientOptions api, boolean isDryRun, Consumer<String> warn) {
@@ -51,7 +51,7 @@ final class StackBuild implements AutoCloseable {
     this.warn = warn;
   }
 
-  /** Builds the images, and adds to the hints of the deployment where they are. */
+  /** Builds the images, and adds the node and the build ID to the deployment's image hints. */
   void run(ImageBuilder builder, ObjectNode hints) {
     boolean knowsBuildTags;
     try (ApiClient client = api.connect()) {
@@ -79,9 +79,7 @@ final class StackBuild implements AutoCloseable {
     }
   }
 
-  /**
-   * Gives the builds their names before the plan, and holds the earlier images for {@link #close}.
-   */
+  /** Sets the regular names early, and tags the previous images for {@link #close} to restore. */
   private synchronized void lendNames() {
     try (ApiClient client = api.connect()) {
       for (String image : names.keySet()) {
@@ -94,7 +92,7 @@ final class StackBuild implements AutoCloseable {
     }
   }
 
-  /** Fails if a name that the plan goes by has gone to another image since its build. */
+  /** Fails if a name that was set early no longer points to this command's build. */
   synchronized void requireOwnImages() {
     try (ApiClient client = api.connect()) {
       for (String image : lent) {
@@ -107,7 +105,7 @@ final class StackBuild implements AutoCloseable {
     }
   }
 
-  /** Gives the builds their names, unless this is a dry run. */
+  /** Gives the builds their regular names for good, unless this is a dry run. */
   synchronized void release() {
     if (isDryRun) {
       return;
@@ -118,7 +116,7 @@ final class StackBuild implements AutoCloseable {
             names.getOrDefault(image, List.of()).forEach(name -> tag(client, own(image), name)));
   }
 
-  /** Removes the tags of this command, and returns names that were only lent. */
+  /** Removes this command's build tags, and reverts names that were set early. */
   @Override
   public synchronized void close() {
     forEachImage(
@@ -163,7 +161,7 @@ final class StackBuild implements AutoCloseable {
     }
   }
 
-  /** The tools would hide a refusal. A GET needs the same right as a build, and starts none. */
+  /** Probes with a GET, which builds nothing, because Docker's tools would hide a denial. */
   private static void requireRight(ApiClient client) {
     try {
       client.open("/build").close();
@@ -190,7 +188,7 @@ final class StackBuild implements AutoCloseable {
     return swarm.path("NodeID").asText();
   }
 
-  /** Whether all managers do, as any may lead. Throws for one that cannot deploy a build at all. */
+  /** Whether all managers support build tags, since any may lead. Throws for one before 0.4.0. */
   private boolean knowsBuildTags(ApiClient client) {
     JsonNode upgrade = client.get("/skep/v1/upgrade");
     if (!Feature.IMAGE_SENDING.isIn(upgrade.path("newest").asInt())) {
@@ -232,7 +230,7 @@ final class StackBuild implements AutoCloseable {
     var _ = client.call(Method.POST, "/images/" + image + "/tag?repo=" + UrlText.encode(name), "");
   }
 
-  /** The last tag of an image that a container uses stays, until a later build finds it old. */
+  /** Ignores a 409: the last tag of an image in use stays until a later build removes it. */
   private static void untag(ApiClient client, String name) {
     try {
       var _ = client.call(Method.DELETE, "/images/" + name + "?noprune=true", "");

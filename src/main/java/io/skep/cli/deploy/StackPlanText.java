@@ -12,7 +12,7 @@ import java.util.TreeSet;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** Formats the plan of a deployment for people. */
+/** Prints a deployment's plan as text. */
 final class StackPlanText {
   private static final String DETAIL = "           ";
   private static final int MOST_NODES = 8;
@@ -50,7 +50,7 @@ final class StackPlanText {
           (group.path("changesBehaviour").asBoolean() ? "warning: " : "note: ")
               + group.path("text").asText());
     }
-    if (!plan.has("warningGroups")) { // An earlier manager has none.
+    if (!plan.has("warningGroups")) { // An older manager does not group warnings.
       plan.path("warnings").forEach(each -> out.println("warning: " + each.asText()));
     }
     plan.path("refusals").forEach(each -> out.println("refused: " + each.asText()));
@@ -96,7 +96,7 @@ final class StackPlanText {
     out.printf("  %-7s%s%n", action + " ", what);
   }
 
-  /** An operation is shown in place of the labels by which it is made. */
+  /** Prints a service's step. A stop, start or restart is shown instead of its label changes. */
   private static void service(PrintWriter out, JsonNode service, String operation) {
     String action = operation.isEmpty() ? service.path("action").asText() : operation;
     String after = action.equals("remove") ? "" : joined(service.path("after").valueStream());
@@ -106,6 +106,7 @@ final class StackPlanText {
         "service " + service.path("name").asText() + (after.isEmpty() ? "" : ", after " + after));
     List<String> details = new ArrayList<>();
     if (action.equals("create") || service.path("differences").isEmpty()) {
+      // "told" is the manager's one-line summary.
       details.add(service.path("told").asText());
     } else if (operation.isEmpty()) {
       service.path("differences").forEach(each -> details.add(each.path("text").asText()));
@@ -143,7 +144,7 @@ final class StackPlanText {
             .path("moves")
             .valueStream()
             .filter(move -> move.path("action").asText().equals(kind))
-            .filter(move -> move.has("name")) // One that waits for a node has nothing to stop.
+            .filter(move -> move.has("name")) // A task that has no node yet is left out.
             .map(move -> move.path("name").asText())
             .toList();
     Set<String> nodes = new TreeSet<>(all);

@@ -16,7 +16,7 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
-/** {@code skep doctor}. */
+/** {@code skep doctor}: runs a node's diagnostic checks, and can write a support bundle. */
 @Command(
     name = "doctor",
     description = {

@@ -12,7 +12,11 @@ import java.util.Map;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** Prints the answer of {@code skep health}: faults first, and the remedy of the first one last. */
+/**
+ * Prints the response of {@code skep health}: the problems first, and the next step for the worst
+ * one last. In the JSON, "parts" are this node's components, and "duties" the leader's control
+ * loops.
+ */
 record HealthLines(PrintWriter out, ApiClient api) {
   private static final String OK = "ok";
 
@@ -23,7 +27,7 @@ record HealthLines(PrintWriter out, ApiClient api) {
             .propertyStream()
             .collect(Collectors.partitioningBy(part -> part.getValue().asText().equals(OK)));
     List<Map.Entry<String, JsonNode>> broken = parts.getOrDefault(false, List.of());
-    // Of equals, nodes come first, as they often are why services fail.
+    // At equal rank, nodes come first, because they are often why services fail.
     List<Map.Entry<String, JsonNode>> troubled =
         Stream.of("node", "service")
             .flatMap(
@@ -43,7 +47,7 @@ record HealthLines(PrintWriter out, ApiClient api) {
                       : "."));
     }
     health.path("warnings").forEach(each -> line("warning", each.asText()));
-    // Scripts look for these lines.
+    // Scripts depend on these lines.
     parts.getOrDefault(true, List.of()).forEach(part -> line(part.getKey(), OK));
     health
         .path("duties")
@@ -62,14 +66,14 @@ record HealthLines(PrintWriter out, ApiClient api) {
     }
   }
 
-  /** Prints what {@code skep why} advises for a node or service. */
+  /** Prints the next steps that {@code skep why} suggests for a node or service. */
   void remedy(String kind, JsonNode judged) {
     String name = judged.path("name").asText();
     String list = kind.equals("node") ? "docker node ls" : "docker service ps --no-trunc " + name;
     try {
       next(api.get("/skep/v1/why/" + kind + "/" + UrlText.encode(name) + "?told=true"), list);
     } catch (CommandFailed _) {
-      out.println("Next: " + list); // The verdict stands without it.
+      out.println("Next: " + list); // Fall back to generic advice.
     }
   }
 

@@ -2,11 +2,11 @@ package io.skep.cli.doctor;
 
 import io.skep.cli.client.CommandFailed;
 
-/** Without a leader, only the health of the node itself can be asked for. */
+/** Points the user to {@code skep health}, which still works when the swarm has no leader. */
 public final class NoLeader {
   private NoLeader() {}
 
-  /** Returns the failure, with that advice if the swarm has no leader. */
+  /** Appends the hint if the failure is about a missing leader. */
   public static CommandFailed advised(CommandFailed failure) {
     String said = String.valueOf(failure.getMessage());
     return said.contains("does not have a leader")

@@ -15,9 +15,9 @@ import java.util.List;
 import java.util.Set;
 import java.util.stream.Stream;
 
-/** The verdicts of services, as a manager gives them. */
+/** The health of services as a manager reports it, for {@code skep health SERVICE}. */
 record ServiceVerdicts(ArrayNode services) {
-  /** Asks for these services, or for all that the user may read. The worst come first. */
+  /** Fetches the named services, or else all that the user may read. The worst come first. */
   static ServiceVerdicts of(ApiClient api, List<String> names) {
     Stream<JsonNode> found =
         names.isEmpty()

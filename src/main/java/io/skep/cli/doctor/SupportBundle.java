@@ -18,9 +18,9 @@ import java.util.zip.ZipEntry;
 import java.util.zip.ZipOutputStream;
 
 /**
- * A zip file that describes a swarm. Only the fields named here are copied, since users put
- * passwords into variables, arguments, labels and the options of drivers, and the engine repeats
- * them in its errors.
+ * Writes a zip file that describes a swarm. Only the fields listed here are copied, because users
+ * put passwords into variables, arguments, labels and driver options, and the engine repeats them
+ * in its errors.
  */
 final class SupportBundle {
   private static final Map<String, List<String>> FIELDS =
@@ -60,7 +60,7 @@ final class SupportBundle {
 
   private SupportBundle() {}
 
-  /** Writes the file. What the daemon refuses is replaced by its reason. */
+  /** Writes the file. An entry whose request fails contains the error instead. */
   static void write(Path file, ApiClient api, JsonNode report) {
     try (ZipOutputStream zip = new ZipOutputStream(Files.newOutputStream(file))) {
       add(zip, "doctor.json", report::toPrettyString);

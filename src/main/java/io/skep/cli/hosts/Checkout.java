@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** The source tree from which this command runs, and which can build the Debian package. */
+/** The source checkout that this command runs from, which can build the Debian package. */
 record Checkout(Path home) {
   private static final List<String> SOURCES =
       List.of(
@@ -22,7 +22,7 @@ record Checkout(Path home) {
           "deploy/skep.service",
           "deploy/example/https/compose.yaml");
 
-  /** Returns the checkout that the launcher has named; empty for an installed command. */
+  /** Returns the checkout that the launcher script passed; empty for an installed command. */
   static Optional<Checkout> ofLauncher() {
     return Optional.ofNullable(System.getProperty("skep.checkout"))
         .map(Path::of)
@@ -33,12 +33,12 @@ record Checkout(Path home) {
     return "skep_" + Release.CURRENT.version().replace('-', '~') + "_" + arch + ".deb";
   }
 
-  /** Each build empties target/dist, so packages for several architectures are kept beside it. */
+  /** Packages are cached outside target/dist, because each build empties that directory. */
   private Path kept(String arch) {
     return home.resolve("target/packages").resolve(name(arch));
   }
 
-  /** Returns a package that is newer than all sources. */
+  /** Returns an already built package, if it is newer than all sources. */
   Optional<PackageFile> built(String arch) {
     return Stream.of(home.resolve("target/dist").resolve(name(arch)), kept(arch))
         .filter(Files::isRegularFile)
@@ -62,7 +62,6 @@ record Checkout(Path home) {
     }
   }
 
-  /** Runs {@code skep package}, whose messages go to the standard error. */
   PackageFile build(String arch) {
     ProcessBuilder build =
         new ProcessBuilder(home.resolve("skep").toString(), "package", "--arch", arch, "deb")

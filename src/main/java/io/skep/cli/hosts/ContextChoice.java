@@ -11,13 +11,13 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
 
-/** Chooses the context of a command that works on hosts. */
+/** Selects the Docker context for a command that works on hosts over SSH. */
 final class ContextChoice {
   private ContextChoice() {}
 
   /**
-   * Returns the name that an option, a variable or the project's files give, whether or not such a
-   * context exists. Docker's current context counts only if {@code skep setup} has made it.
+   * Returns the name that an option, a variable or the project's files give, even if no such
+   * context exists. Docker's current context counts only if {@code skep setup} created it.
    */
   static Optional<String> wanted(ApiClientOptions options) {
     DockerConfig config = DockerConfig.of(System.getenv());
@@ -30,8 +30,8 @@ final class ContextChoice {
   }
 
   /**
-   * Returns the context of {@code skep setup} that is wanted. If none is, that is the one which has
-   * one of these hosts, or the only one. Fails if several are left to choose from.
+   * Returns the requested {@code skep setup} context. Without a request, returns the one that has
+   * one of these hosts, or else the only one. Fails if the choice is ambiguous.
    */
   static Optional<SwarmContext> existing(
       ApiClientOptions options, DockerConfig config, List<SshAddress> hosts) {

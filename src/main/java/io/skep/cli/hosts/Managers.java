@@ -14,7 +14,7 @@ import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Function;
 
-/** The swarm's API, through whichever of some hosts is a manager that answers. */
+/** A client for the swarm's API that fails over between hosts until a manager responds. */
 final class Managers {
   private static final Duration ANSWER_TIMEOUT = Duration.ofMinutes(3);
   private static final Set<Integer> TRANSIENT = Set.of(0, 429, 500, 502, 503, 504);
@@ -25,12 +25,12 @@ final class Managers {
     this.hosts = new ArrayList<>(hosts);
   }
 
-  /** Returns the host that has answered last. */
+  /** Returns the host that responded last. */
   RemoteHost current() {
     return hosts.getFirst();
   }
 
-  /** Sends requests that are safe to repeat, until a manager answers, as after an election. */
+  /** Runs idempotent requests, and retries until a manager responds, as after an election. */
   <T> T ask(Function<ApiClient, T> requests) {
     List<T> answer = new ArrayList<>();
     Waiting.require(
@@ -66,7 +66,7 @@ final class Managers {
     return ListedNode.of(get("/nodes/" + id));
   }
 
-  /** Changes the spec of a node, which is read again if somebody else has changed it meanwhile. */
+  /** Changes a node's spec, and retries with a fresh copy after a concurrent change. */
   void update(String id, Consumer<ObjectNode> change) {
     var _ =
         ask(
@@ -80,7 +80,7 @@ final class Managers {
             });
   }
 
-  /** Removes a node that is down. */
+  /** Demotes and removes a node that is down. */
   void remove(ListedNode node) {
     update(node.id(), spec -> spec.put("Role", "worker"));
     Waiting.require(

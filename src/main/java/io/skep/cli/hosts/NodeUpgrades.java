@@ -23,10 +23,7 @@ import java.util.function.Function;
 import java.util.stream.IntStream;
 import picocli.CommandLine.Model.CommandSpec;
 
-/**
- * {@code skep upgrade nodes}: installs another package on the hosts in turn. Containers keep
- * running.
- */
+/** {@code skep upgrade nodes}: installs a package host by host, while containers keep running. */
 public record NodeUpgrades(
     CommandSpec spec,
     ApiClientOptions options,
@@ -34,7 +31,7 @@ public record NodeUpgrades(
     PackageOptions packages,
     UpkeepOptions upkeepOptions) {
 
-  /** Upgrades the nodes with these names; all for none. */
+  /** Upgrades the named nodes, or all nodes if the list is empty. */
   public int run(List<String> names) {
     packages.load();
     try (Upkeep upkeep = new Upkeep(options, upkeepOptions, consent.text())) {
@@ -98,7 +95,7 @@ public record NodeUpgrades(
     upkeep.printWarnings(chosen);
   }
 
-  /** No daemon stops until each host has its package. Returns the nodes that needed any work. */
+  /** Downloads the package to all hosts before any daemon stops. Returns the upgraded nodes. */
   private List<ListedNode> upgrade(
       Upkeep upkeep, List<ListedNode> chosen, Function<ListedNode, HostFacts> facts) {
     packages.build(chosen.stream().map(facts).toList(), upkeep::say);
@@ -144,7 +141,7 @@ public record NodeUpgrades(
             .valueStream()
             .filter(it -> it.path("role").asText().equals("manager"))
             .allMatch(it -> Feature.MAINTENANCE.isIn(it.path("format").asInt()));
-    // Without a quorum, no task starts elsewhere.
+    // No labels are needed if the quorum is lost, because no task is rescheduled then.
     boolean needsLabels =
         !knowsMaintenance
             && !(node.isManager() && UpkeepOrder.pausesCommands(upkeep.managers().nodes()));
@@ -174,7 +171,7 @@ public record NodeUpgrades(
     }
   }
 
-  /** A leader before 0.5.0 knows no maintenance, and waits for a node only by a service's label. */
+  /** Labels a service to wait for its data, because a leader before 0.5.0 ignores maintenance. */
   private static void holdData(Upkeep upkeep, String id) {
     JsonNode service = upkeep.managers().get("/services/" + id);
     ObjectNode changed = service.path("Spec").deepCopy();

@@ -15,13 +15,13 @@ import java.util.HexFormat;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** Skep's Debian package on this machine. Hosts check what its name says. */
+/** Skep's Debian package on this machine. Version and architecture come from the file name. */
 record PackageFile(Path path, String version, String arch, String sha256) {
   private static final Pattern NAME =
       Pattern.compile("skep_(\\d[\\w.~+-]*)_(amd64|arm64)\\b.*\\.deb");
   private static final String MAGIC = "!<arch>\n";
 
-  /** Reads a file; fails if it is no such package. */
+  /** Checks and hashes a file; throws {@link CommandFailed} if it is not such a package. */
   static PackageFile of(Path path) {
     Matcher name = NAME.matcher(String.valueOf(path.getFileName()));
     if (!name.matches()) {

@@ -18,7 +18,7 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
-/** The options that say where hosts get Skep's Debian package, and its way there. */
+/** The options for the source of Skep's Debian package, and the code that gets it to hosts. */
 public final class PackageOptions {
   private static final String ON_HOST = "/var/lib/skep-setup/skep.deb";
   private static final int MAX_KEY_BYTES = 1 << 20;
@@ -50,8 +50,8 @@ public final class PackageOptions {
   /**
    * A package that a host can install without further downloads.
    *
-   * @param argument its name or its file, for apt
-   * @param sha256 that of the file; empty for a package from a repository
+   * @param argument the package name or file to pass to apt
+   * @param sha256 the file's hash; empty for a package from a repository
    */
   record Prepared(String argument, String version, String sha256) {
     boolean isInstalledOn(HostFacts host) {
@@ -59,24 +59,23 @@ public final class PackageOptions {
           && (sha256.isEmpty() || host.get("package-sum").equals(sha256));
     }
 
-    /** Returns the line of {@code packages.sh} that installs it. */
+    /** Returns the call to {@code packages.sh} that installs the package. */
     String installation() {
       return "install_skep " + argument + " " + RemoteHost.quoted(sha256);
     }
 
-    /** Returns its release. A version that this command does not know is a later one. */
+    /** Returns the package's release. An unknown version is treated as a later release. */
     Release release() {
       return Release.named(version.replace('~', '-'))
           .orElseGet(() -> new Release(version, Integer.MAX_VALUE));
     }
   }
 
-  /** Whether any of the options is given. */
   public boolean isGiven() {
     return !paths.isEmpty() || !source.isEmpty() || keyFile != null;
   }
 
-  /** Reads what the options name, and fails if they are wrong. Needs no host. */
+  /** Validates the options and reads the files that they name, without contacting a host. */
   void load() {
     if (!paths.isEmpty() && !source.isEmpty()) {
       throw new CommandFailed("--package with --apt-source (expected: one of them)");
@@ -131,7 +130,7 @@ public final class PackageOptions {
     return Optional.ofNullable(files.get(arch));
   }
 
-  /** Returns why a host can get no package; empty if it can. */
+  /** Returns why no package is available for a host; empty if one is. */
   Optional<String> obstacle(HostFacts host) {
     if (!paths.isEmpty()) {
       return Optional.of(
@@ -142,7 +141,7 @@ public final class PackageOptions {
         .filter(_ -> !builds() && source.isEmpty() && !host.has("apt-candidate"));
   }
 
-  /** Says what a host would get, for a plan. */
+  /** Describes the package that a host would get, for a plan. */
   String describe(HostFacts host) {
     return file(host)
         .map(file -> "Skep " + file.version())
@@ -152,7 +151,7 @@ public final class PackageOptions {
                 : "the newest Skep from " + (source.isEmpty() ? "apt" : source));
   }
 
-  /** Whether a host is known to have the package, without a change to the host. */
+  /** Whether the host is known to have this package; always false for one from apt. */
   boolean isInstalledOn(HostFacts host) {
     return file(host).filter(file -> prepared(file).isInstalledOn(host)).isPresent();
   }
@@ -161,7 +160,6 @@ public final class PackageOptions {
     return new Prepared(ON_HOST, file.version(), file.sha256());
   }
 
-  /** Builds the packages that these hosts need, if they come from a checkout. */
   void build(List<HostFacts> hosts, Consumer<String> say) {
     for (HostFacts host : hosts) {
       if (builds() && file(host).isEmpty()) {
@@ -171,7 +169,7 @@ public final class PackageOptions {
     }
   }
 
-  /** Brings the package and all that it needs to a host, and installs nothing. */
+  /** Downloads the package and its dependencies to a host, without installing anything. */
   Prepared prepare(RemoteHost host, HostFacts facts) {
     PackageFile file = file(facts).orElse(null);
     if (file == null) {

@@ -17,14 +17,14 @@ import java.util.Optional;
 import java.util.stream.Stream;
 import picocli.CommandLine;
 
-/** The stack {@code https}: the recipe in {@code deploy/example/https}, with an e-mail address. */
+/** The {@code https} proxy stack: {@code deploy/example/https} with a Let's Encrypt e-mail. */
 final class ProxyStack implements AutoCloseable {
   static final String NAME = "https";
 
   private final Path folder;
   private final Path file;
 
-  /** Writes the stack's file, and fails unless this machine has a tool that reads it. */
+  /** Writes the stack's Compose file, and fails unless this machine has a tool to read it. */
   ProxyStack(String email) {
     if (!email.matches("[\\w.+%=-]{1,64}@[A-Za-z0-9.-]{1,253}\\.[A-Za-z0-9-]{2,}")) {
       throw new CommandFailed(
@@ -51,7 +51,7 @@ final class ProxyStack implements AutoCloseable {
     }
   }
 
-  /** Returns the service outside of this stack that publishes port 443; empty if there is none. */
+  /** Returns a service outside this stack that publishes port 443; empty if there is none. */
   static Optional<String> otherProxy(JsonNode services) {
     return services
         .valueStream()
@@ -64,7 +64,7 @@ final class ProxyStack implements AutoCloseable {
         .findFirst();
   }
 
-  /** Runs {@code skep deploy} with further options, and returns its exit code. */
+  /** Runs {@code skep deploy} with extra options, and returns its exit code. */
   int deploy(PrintWriter out, List<String> options) {
     return Subcommand.run(
         new DeployCommand(),
@@ -78,7 +78,7 @@ final class ProxyStack implements AutoCloseable {
     try {
       Directories.delete(folder);
     } catch (IOException _) {
-      // What remains is a folder among the temporary files.
+      // A leftover temporary directory is harmless.
     }
   }
 }

@@ -23,7 +23,10 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/** {@code skep reboot}. */
+/**
+ * {@code skep reboot}: drains and reboots hosts one at a time. A node label ({@link RebootMark})
+ * records each host's boot ID, so that an interrupted run can resume.
+ */
 @Command(
     name = "reboot",
     description = {
@@ -31,7 +34,7 @@ import picocli.CommandLine.Spec;
       "Tasks move away first, but those with data stay and wait for their host. It stops at the first failure; run it again to go on."
     })
 public final class RebootCommand implements Callable<Integer> {
-  /** The limit of ufw blocks the sixth connection within 30 seconds. */
+  /** ufw's rate limit blocks the sixth SSH connection within 30 seconds. */
   private static final Duration BETWEEN_LOGINS = Duration.ofSeconds(7);
 
   private static final String BOOT_ID = "cat /proc/sys/kernel/random/boot_id";
@@ -136,8 +139,8 @@ public final class RebootCommand implements Callable<Integer> {
   }
 
   /**
-   * The node is active again before its host goes down. So its databases start when it is back,
-   * also if this command is not there any more.
+   * Drains the node and reboots its host. The node is set active again before the host goes down,
+   * so that its databases start after the boot even if this command has died.
    */
   private static void reboot(Upkeep upkeep, ListedNode node) {
     RemoteHost host = upkeep.host(node);
@@ -172,7 +175,7 @@ public final class RebootCommand implements Callable<Integer> {
             it -> !it.id().equals(node.id()) && it.isUp() && it.availability().equals("active"));
   }
 
-  /** Waits until only the tasks are left that cannot run elsewhere. */
+  /** Drains the node, and waits until only tasks that cannot run elsewhere are left. */
   private static void drain(Upkeep upkeep, ListedNode node) {
     upkeep.say(node.name() + ": moving its tasks away");
     upkeep
@@ -201,6 +204,7 @@ public final class RebootCommand implements Callable<Integer> {
                 .orElse(""));
   }
 
+  /** Polls once; returns why the host does not count as rebooted yet, or "" if it does. */
   private static String awaitBoot(RemoteHost host, String before) {
     host.shell().disconnect();
     Waiting.pause(BETWEEN_LOGINS);

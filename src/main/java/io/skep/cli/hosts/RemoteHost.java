@@ -22,7 +22,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Function;
 
-/** A host on which this command is root: its scripts, and the API of its daemon. Thread-safe. */
+/** A host reached as root over SSH: runs scripts there and calls its daemon. Thread-safe. */
 final class RemoteHost implements AutoCloseable {
   private static final Duration DAEMON_TIMEOUT = Duration.ofMinutes(10);
 
@@ -50,7 +50,7 @@ final class RemoteHost implements AutoCloseable {
     return shell;
   }
 
-  /** Logs in unless that is done. Questions of ssh and sudo appear on the terminal. */
+  /** Logs in, unless already logged in. Prompts of ssh and sudo appear on the terminal. */
   void open() {
     try {
       shell.open(this::askPassword);
@@ -77,7 +77,6 @@ final class RemoteHost implements AutoCloseable {
     return "'" + word.replace("'", "'\\''") + "'";
   }
 
-  /** Returns the text of a file beside this class. */
   static String resource(String name) {
     try (InputStream in =
         Objects.requireNonNull(RemoteHost.class.getResourceAsStream(name), name)) {
@@ -87,7 +86,7 @@ final class RemoteHost implements AutoCloseable {
     }
   }
 
-  /** Runs a script as root, and returns its output; fails unless it exits with 0. */
+  /** Runs a script as root and returns its output; fails on a non-zero exit code. */
   String run(String script) {
     return run(script, InputStream.nullInputStream());
   }
@@ -104,7 +103,7 @@ final class RemoteHost implements AutoCloseable {
     }
   }
 
-  /** Runs a line that calls the functions of {@code packages.sh}. */
+  /** Runs a shell line that calls functions of the {@code packages.sh} resource. */
   String install(String line) {
     return install(line, InputStream.nullInputStream());
   }
@@ -113,7 +112,7 @@ final class RemoteHost implements AutoCloseable {
     return run(resource("packages.sh") + line + "\n", input);
   }
 
-  /** Returns what the host has now. Changes nothing. */
+  /** Collects facts about the host, without changing it. */
   HostFacts inspect() {
     HostFacts facts = HostFacts.parse(login(), run(resource("inspect.sh")));
     long offset = facts.number("time") - Instant.now().getEpochSecond();
@@ -124,7 +123,7 @@ final class RemoteHost implements AutoCloseable {
     if (!facts.has("skep")) {
       return facts;
     }
-    // The join of an interrupted run may still be in progress.
+    // A join started by an interrupted run may still be in progress.
     var _ =
         Waiting.until(
             Duration.ofMinutes(2), () -> state().equals("pending") ? "it is joining" : "");
@@ -134,7 +133,7 @@ final class RemoteHost implements AutoCloseable {
         .with(HostFacts.NODE, swarm.path("NodeID").asText());
   }
 
-  /** Returns the part of {@code /info} about the swarm; a missing node if nothing answers. */
+  /** Returns the {@code Swarm} object of {@code /info}; a missing node if the request fails. */
   JsonNode info() {
     try {
       return ask(api -> api.get("/info")).path("Swarm");
@@ -147,7 +146,7 @@ final class RemoteHost implements AutoCloseable {
     return info().path("LocalNodeState").asText();
   }
 
-  /** Waits until the daemon answers, and has read what it has stored. */
+  /** Waits until the daemon responds and has loaded its stored state. */
   void awaitDaemon() {
     Waiting.require(
         DAEMON_TIMEOUT,
@@ -157,7 +156,7 @@ final class RemoteHost implements AutoCloseable {
                 : "");
   }
 
-  /** Returns the address at which another command of this process reaches the daemon as root. */
+  /** Returns the local socket address that is forwarded to the host's daemon, as root. */
   String socket() {
     return "unix://" + shell.socket();
   }

@@ -32,7 +32,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/** {@code skep setup}. */
+/** {@code skep setup}: installs Docker and Skep on hosts over SSH, and joins them in a swarm. */
 @Command(
     name = "setup",
     description = {
@@ -138,7 +138,7 @@ public final class SetupCommand implements Callable<Integer> {
         .toList();
   }
 
-  /** Returns the options for {@code skep deploy} if that is all there is to do. */
+  /** Returns the options to forward to {@code skep deploy} when only the proxy is set up. */
   private List<String> passedOn() {
     List<String> passed = new ArrayList<>();
     for (String name : List.of("--host", "--context")) {
@@ -151,7 +151,7 @@ public final class SetupCommand implements Callable<Integer> {
     return passed;
   }
 
-  /** An ordinary context is taken over only if it leads to one of the hosts. */
+  /** Refuses to overwrite a context not created by setup, unless it points to a named host. */
   private static void requireFree(
       DockerConfig config, String context, boolean isOwn, List<SshAddress> named) {
     if (!SwarmContext.isName(context)) {
@@ -221,7 +221,7 @@ public final class SetupCommand implements Callable<Integer> {
         if (proxy.deploy(text, List.of("--host", swarm.current().socket(), "--yes")) != 0) {
           throw new CommandFailed("the proxy could not be deployed");
         }
-        run.checkNetwork(swarm); // The proxy's copies of its certificates travel encrypted.
+        run.checkNetwork(swarm); // Check again: the proxy replicates certificates encrypted.
       }
     } catch (CommandFailed failure) {
       throw new CommandFailed(

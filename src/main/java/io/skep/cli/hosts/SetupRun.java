@@ -28,7 +28,7 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
-/** Carries out a {@link SetupPlan}. Each step can be repeated. */
+/** Executes the {@link SetupPlan} of {@code skep setup}. Each step is safe to repeat. */
 final class SetupRun {
   private static final int CONTROL_PORT = 2377;
   private static final Duration NODE_TIMEOUT = Duration.ofMinutes(5);
@@ -40,7 +40,7 @@ final class SetupRun {
   private final String context;
   private final PrintWriter out;
 
-  /** The ID of each host's node, once it has one. */
+  /** The node ID of each host that is in the swarm. */
   private final Map<RemoteHost, String> members = new LinkedHashMap<>();
 
   SetupRun(
@@ -65,7 +65,7 @@ final class SetupRun {
     return plan.steps().stream().filter(step -> List.of(entries).contains(step.entry())).toList();
   }
 
-  /** Forms the swarm, and returns its API. */
+  /** Creates or extends the swarm, and returns a client for its API. */
   Managers run() {
     install();
     steps(Entry.IS_MEMBER)
@@ -79,7 +79,7 @@ final class SetupRun {
             .filter(status -> status.path("Reachability").asText().equals("reachable"))
             .map(status -> status.path("Addr").asText())
             .toList();
-    // Raft takes one new member at a time.
+    // Managers join one by one, because Raft adds one member at a time.
     for (Step step : steps(Entry.JOINS_AS_MANAGER)) {
       members.put(survey.host(step.host()), join(step, addresses, tokens.path("Manager").asText()));
       awaitNodes(managers);
@@ -104,7 +104,7 @@ final class SetupRun {
     return managers;
   }
 
-  /** No host installs anything until all have what they need. */
+  /** Installs Docker and Skep. No host starts installing until all have the package. */
   private void install() {
     List<Step> newcomers = steps(Entry.CREATES, Entry.JOINS_AS_MANAGER, Entry.JOINS_AS_WORKER);
     List<HostFacts> lacking =
@@ -152,6 +152,7 @@ final class SetupRun {
             });
   }
 
+  /** Warns or fails for a release that cannot give a new swarm the usual defaults. */
   private void withoutDefaults(PackageOptions.Prepared old) {
     if (plan.encrypts()) {
       throw new CommandFailed(
@@ -182,7 +183,7 @@ final class SetupRun {
     return new Managers(List.of(host));
   }
 
-  /** Returns the ID of the new node. */
+  /** Joins a host to the swarm, and returns its node ID. */
   private String join(Step step, List<String> managers, String token) {
     RemoteHost host = survey.host(step.host());
     ObjectNode request = addressed(step).put("JoinToken", token);
@@ -190,7 +191,7 @@ final class SetupRun {
     try {
       var _ = host.ask(api -> api.post("/swarm/join", request));
     } catch (CommandFailed failure) {
-      // A join that takes long goes on after its request has ended.
+      // A slow join continues after its request has failed.
       var _ = Waiting.until(NODE_TIMEOUT, () -> host.state().equals("pending") ? "pending" : "");
       if (!host.state().equals("active")) {
         throw new CommandFailed(
@@ -227,7 +228,7 @@ final class SetupRun {
                 .orElse(""));
   }
 
-  /** Keeps the hosts of the context whose nodes still exist, with reachable managers first. */
+  /** Saves the context with the hosts whose nodes still exist, reachable managers first. */
   private void saveContext(Managers managers) {
     Map<String, ListedNode> nodes =
         managers.nodes().stream().collect(Collectors.toMap(ListedNode::id, node -> node));
@@ -266,9 +267,7 @@ final class SetupRun {
     new SwarmBackups(context, this::say).enable(hosts);
   }
 
-  /**
-   * Fails if the check finds a fault, or cannot check a host of this run. New nodes need a moment.
-   */
+  /** Fails if a fault or an unchecked node remains after a grace period for new nodes. */
   void checkNetwork(Managers managers) {
     Set<String> down =
         managers.nodes().stream()

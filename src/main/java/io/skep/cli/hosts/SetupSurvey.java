@@ -23,7 +23,7 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Logs in to the hosts of {@code skep setup}, and finds what they and their swarm have. */
+/** Logs in to the hosts of {@code skep setup}, and collects facts about them and their swarm. */
 final class SetupSurvey implements AutoCloseable {
   private static final int MAX_PROBED_ADDRESSES = 4;
 
@@ -31,7 +31,7 @@ final class SetupSurvey implements AutoCloseable {
   private final @Nullable SwarmContext known;
   private final List<RemoteHost> all = new ArrayList<>();
 
-  /** The hosts that have answered, those of the context first. */
+  /** The facts of the hosts that responded, those of the existing Docker context first. */
   private final Map<RemoteHost, HostFacts> found = new LinkedHashMap<>();
 
   private final List<String> notes = new ArrayList<>();
@@ -43,12 +43,12 @@ final class SetupSurvey implements AutoCloseable {
     this.known = known;
   }
 
-  /** Each named host must answer. Those that only the context knows are left out if they do not. */
+  /** Inspects the hosts. A named one must respond; one known only from the context is skipped. */
   void run(List<SshAddress> named) {
     List<SshAddress> earlier =
         known == null ? List.of() : known.hosts().stream().map(SwarmContext.Host::address).toList();
     List<RemoteHost> reached = new ArrayList<>();
-    // One after the other, as ssh and sudo may ask questions.
+    // Log in sequentially, because ssh and sudo may prompt.
     for (SshAddress address : Stream.concat(earlier.stream(), named.stream()).distinct().toList()) {
       RemoteHost host = new RemoteHost(address);
       all.add(host);
@@ -88,7 +88,7 @@ final class SetupSurvey implements AutoCloseable {
                     + ": it has left the swarm, or its Docker or Skep does not answer");
           }
         });
-    // A host that has left the swarm joins only if it is named, and a new login replaces the old.
+    // Drop an unnamed host that has left the swarm, or is named by another login (same boot ID).
     Set<String> boots =
         found.entrySet().stream()
             .filter(each -> named.contains(each.getKey().address()))
@@ -125,9 +125,7 @@ final class SetupSurvey implements AutoCloseable {
     }
   }
 
-  /**
-   * Has another host look for each new one at its private addresses, by the key of its SSH server.
-   */
+  /** Finds the private addresses at which another host reaches each new one, by SSH host key. */
   void probe(AddressChoice choice) {
     List<RemoteHost> hosts = List.copyOf(found.keySet());
     for (RemoteHost host : hosts) {
@@ -150,7 +148,7 @@ final class SetupSurvey implements AutoCloseable {
     }
   }
 
-  /** A manager before 0.5.0 does not say where the data are. */
+  /** Returns which nodes hold services' data; empty for a manager before 0.5.0. */
   private static List<SetupPlan.SlotData> data(RemoteHost manager) {
     List<SetupPlan.SlotData> slots = new ArrayList<>();
     try {
@@ -190,7 +188,6 @@ final class SetupSurvey implements AutoCloseable {
         .orElseThrow();
   }
 
-  /** Returns the swarm that the hosts have; null if they have none. */
   @Nullable Swarm swarm() {
     return swarm;
   }
@@ -199,7 +196,7 @@ final class SetupSurvey implements AutoCloseable {
     return Optional.ofNullable(managers);
   }
 
-  /** Returns the hosts of the context that were not examined, and so stay in it as they are. */
+  /** Returns the hosts that the context had before this run. */
   List<SwarmContext.Host> others() {
     return known == null ? List.of() : known.hosts();
   }

@@ -42,7 +42,6 @@ record SetupText(SetupPlan plan, boolean isNew, boolean wantsProxy, PackageOptio
     out.flush();
   }
 
-  /** Returns the work on a host in words. */
   String steps(Step step) {
     List<String> steps = new ArrayList<>();
     if (step.entry() != SetupPlan.Entry.IS_MEMBER) {

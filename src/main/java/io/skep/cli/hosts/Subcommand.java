@@ -5,11 +5,11 @@ import java.util.List;
 import java.util.concurrent.Callable;
 import picocli.CommandLine;
 
-/** Runs another command of this program as a step of the present one. */
+/** Runs another skep command in this process, as a step of the current command. */
 final class Subcommand {
   private Subcommand() {}
 
-  /** Returns its exit code, or throws its {@link CommandFailed}. */
+  /** Returns the command's exit code, or throws its {@link CommandFailed}. */
   static int run(Callable<Integer> command, PrintWriter out, List<String> arguments) {
     new CommandLine(command).setOut(out).setErr(out).parseArgs(arguments.toArray(String[]::new));
     try {

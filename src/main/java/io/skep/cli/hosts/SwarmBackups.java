@@ -16,11 +16,10 @@ import java.util.Map;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 
-/** Has managers back up their swarm, for a key that only this machine keeps. */
+/** Sets up and runs backups on managers, encrypted for a key that only this machine stores. */
 record SwarmBackups(String context, Consumer<String> say) {
   private static final String DIRECTORY = "/var/backups/skep";
 
-  /** Returns the directory of this user for the keys of backups. */
   static Path keyDirectory() {
     Map<String, String> environment = System.getenv();
     String named = environment.getOrDefault("XDG_CONFIG_HOME", "");
@@ -28,7 +27,7 @@ record SwarmBackups(String context, Consumer<String> say) {
     return (named.isEmpty() ? Path.of(home, ".config") : Path.of(named)).resolve("skep");
   }
 
-  /** Makes a backup on a manager for a new key, stores that key, and returns its public half. */
+  /** Backs up on a manager with a new key, stores the key locally, and returns the public key. */
   private String withNewKey(RemoteHost manager) {
     String script =
         "umask 077; mkdir -p %1$s && skep backup --host unix:///run/skep/skep.sock --json %1$s"
@@ -57,7 +56,7 @@ record SwarmBackups(String context, Consumer<String> say) {
     }
   }
 
-  /** Starts the daily backups on the managers that make none, for the keys of those that do. */
+  /** Enables daily backups on managers without them, reusing the other managers' public keys. */
   void enable(Map<RemoteHost, HostFacts> managers) {
     List<RemoteHost> lacking =
         managers.entrySet().stream()
@@ -90,7 +89,7 @@ record SwarmBackups(String context, Consumer<String> say) {
         .filter(key -> key.matches("age1[0-9a-z]+"));
   }
 
-  /** Makes a backup now: by a manager's daily unit if it has one, else for a new key. */
+  /** Backs up now: with the manager's backup service if it is set up, or else with a new key. */
   void makeOne(RemoteHost manager) {
     if (manager.run("! test -s /etc/skep/backup-recipients || echo yes").isBlank()) {
       var _ = withNewKey(manager);

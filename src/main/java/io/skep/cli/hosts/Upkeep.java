@@ -32,12 +32,12 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Takes the nodes of a context out of service one at a time. A node has the label of {@link
- * Maintenance} from before it stops until it and the services are back, so its databases wait for
- * it however long that takes, and a later run knows where to go on.
+ * Takes the nodes of a Docker context out of service one at a time, for an upgrade or a reboot. A
+ * node has the {@link Maintenance} label until it and the services are back, so that its databases
+ * wait for it however long that takes, and a later run knows where to resume.
  */
 final class Upkeep implements AutoCloseable {
-  /** How long the services must stay complete, as a task that is about to crash runs at first. */
+  /** How long services must stay at full strength, because a crashing task runs at first. */
   private static final Duration SETTLING_TIME = Duration.ofSeconds(4);
 
   private final SwarmContext context;
@@ -49,7 +49,7 @@ final class Upkeep implements AutoCloseable {
   private final Managers managers;
   private String unlockKey = "";
 
-  /** Logs in to the hosts of the chosen context. */
+  /** Logs in to the hosts of the selected context. */
   Upkeep(ApiClientOptions options, UpkeepOptions upkeep, PrintWriter out) {
     this.timeout = upkeep.timeout();
     this.ignored = upkeep.ignored();
@@ -107,7 +107,7 @@ final class Upkeep implements AutoCloseable {
     out.flush();
   }
 
-  /** Returns the nodes with these names or IDs, or all for none. Fails unless each has a login. */
+  /** Returns the nodes with these names or IDs, or all if empty. Fails if one is unreachable. */
   List<ListedNode> choose(List<String> names) {
     List<ListedNode> all = managers.nodes();
     for (String name : names) {
@@ -148,7 +148,7 @@ final class Upkeep implements AutoCloseable {
     return node.name().equals(name) || node.id().equals(name);
   }
 
-  /** Prints the end of a plan, and fails if its first node may not stop. */
+  /** Prints a plan's warnings, and fails if its first node cannot be stopped safely. */
   void printWarnings(List<ListedNode> chosen) {
     List<ListedNode> all = managers.nodes();
     if (UpkeepOrder.pausesCommands(all) && chosen.stream().anyMatch(ListedNode::isManager)) {
@@ -175,9 +175,9 @@ final class Upkeep implements AutoCloseable {
   }
 
   /**
-   * Does the work on each node, and stops at the first failure.
+   * Does the work on each node in turn, and stops at the first failure.
    *
-   * @param work ends when the node's daemon has been started again
+   * @param work returns when the node's daemon has been started again
    * @param finish changes the spec of a node that is done
    */
   void inTurn(List<ListedNode> chosen, Consumer<ListedNode> work, Consumer<ObjectNode> finish) {
@@ -224,14 +224,14 @@ final class Upkeep implements AutoCloseable {
     say(node.name() + ": is back, and so are the services");
   }
 
-  /** Fails unless the swarm can do without a node. Callers ask again right before they stop it. */
+  /** Fails unless the node can be stopped safely. Call it again right before stopping the node. */
   void requireQuorumWithout(ListedNode node) {
     Waiting.require(
         Collections.min(List.of(timeout, Duration.ofMinutes(1))),
         () -> UpkeepOrder.obstacle(managers.node(node.id()), managers.nodes()).orElse(""));
   }
 
-  /** Waits until the daemon is in its swarm, and the managers know which of its containers run. */
+  /** Waits until the node is active, and the managers know which of its containers run. */
   void awaitNode(ListedNode node) {
     RemoteHost host = host(node);
     Waiting.require(
@@ -271,13 +271,13 @@ final class Upkeep implements AutoCloseable {
             task -> running.contains(task.at("/Status/ContainerStatus/ContainerID").asText()));
   }
 
-  /** Returns the tasks that are meant to run on a node. */
+  /** Returns the node's tasks whose desired state is running. */
   Stream<JsonNode> tasks(ListedNode node) {
     String filters = "{\"node\":[\"" + node.id() + "\"],\"desired-state\":[\"running\"]}";
     return managers.get("/tasks?filters=" + UrlText.encode(filters)).valueStream();
   }
 
-  /** Starts the services that ran before, and that their restart policy leaves stopped. */
+  /** Starts the services that ran before, but that their restart policy leaves stopped. */
   private void startEnded(List<ServiceCount> before) {
     for (ServiceCount count : missing(before)) {
       if (!count.restarts()) {
@@ -298,7 +298,7 @@ final class Upkeep implements AutoCloseable {
         .toList();
   }
 
-  /** Starts a change of services, and waits until their updates have ended and they are back. */
+  /** Runs a change, and waits until the updates that it starts end and the services recover. */
   void afterUpdates(Runnable change) {
     List<ServiceCount> before =
         counts().stream().filter(it -> !ignored.contains(it.name())).toList();
@@ -340,7 +340,6 @@ final class Upkeep implements AutoCloseable {
         });
   }
 
-  /** Returns the result for {@code --json}. */
   ObjectNode json(List<ListedNode> nodes, boolean isDryRun) {
     ObjectNode json =
         PlainJson.MAPPER.createObjectNode().put("context", context()).put("dryRun", isDryRun);

@@ -8,7 +8,7 @@ import java.util.ArrayList;
 import java.util.List;
 import picocli.CommandLine.Option;
 
-/** The options of a command that works on the nodes in turn. */
+/** The options of the commands that take nodes out of service one at a time. */
 public final class UpkeepOptions {
   private static final Duration MAX_TIMEOUT = Duration.ofDays(1);
 

@@ -10,17 +10,13 @@ import java.util.concurrent.Executors;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
-/** Waits for hosts and their swarm, and works on hosts side by side. */
+/** Polls for conditions on hosts, and runs work on several hosts in parallel. */
 final class Waiting {
   private static final int MAX_HOSTS_AT_ONCE = 10;
 
   private Waiting() {}
 
-  /**
-   * Asks until nothing is wrong, and returns what is still wrong after the timeout.
-   *
-   * @param problem returns an empty text if nothing is wrong
-   */
+  /** Polls until {@code problem} returns ""; on timeout, returns the last problem instead. */
   static String until(Duration timeout, Supplier<String> problem) {
     long deadline = System.nanoTime() + timeout.toNanos();
     String found = problem.get();
@@ -31,7 +27,7 @@ final class Waiting {
     return found;
   }
 
-  /** The same, but fails with what is still wrong. */
+  /** Like {@link #until}, but throws {@link CommandFailed} on timeout. */
   static void require(Duration timeout, Supplier<String> problem) {
     String found = until(timeout, problem);
     if (!found.isEmpty()) {
@@ -50,7 +46,7 @@ final class Waiting {
     }
   }
 
-  /** Does the work for all, lets each come to its end, and then fails with all failures. */
+  /** Runs the work for all hosts in parallel, waits for all, then reports every failure. */
   static <H, T> List<T> sideBySide(List<H> hosts, Function<H, T> work) {
     List<CompletableFuture<T>> all;
     try (ExecutorService threads = Executors.newFixedThreadPool(MAX_HOSTS_AT_ONCE)) {
