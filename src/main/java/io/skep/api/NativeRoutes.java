@@ -35,17 +35,11 @@ import io.skep.api.whatif.WhatIfRoutes;
 import java.time.Duration;
 import java.util.concurrent.Executor;
 
-/** Routes of the native API for services and tasks. */
+/** Registers the routes of Skep's own API, {@code /skep/v1}, which Docker does not have. */
 public final class NativeRoutes {
   private NativeRoutes() {}
 
-  /**
-   * Adds the routes.
-   *
-   * @param keyMemory how long the response to a request with an {@code Idempotency-Key} is
-   *     remembered
-   * @param reader runs tasks that read from disk
-   */
+  /** Adds the routes. A response is cached by its {@code Idempotency-Key} for the given time. */
   public static void add(
       Router.Builder routes, SwarmLifecycle lifecycle, Duration keyMemory, Executor reader) {
     Gate gate = new Gate(lifecycle);

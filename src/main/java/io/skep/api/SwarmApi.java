@@ -24,16 +24,11 @@ import io.skep.api.task.TaskRoutes;
 import io.skep.api.volume.VolumeChanges;
 import java.time.Duration;
 
-/** Registers the routes for swarm objects. */
+/** Registers Docker's API routes for swarm objects. All other requests go to the engine. */
 public final class SwarmApi {
   private SwarmApi() {}
 
-  /**
-   * Adds the routes; all other requests go to the engine.
-   *
-   * @param keyMemory how long the response to a request with an {@code Idempotency-Key} is
-   *     remembered
-   */
+  /** Adds the routes. A response is cached by its {@code Idempotency-Key} for the given time. */
   public static void addTo(
       Router.Builder routes,
       EngineProxy engineProxy,
@@ -43,10 +38,7 @@ public final class SwarmApi {
     addObjects(routes, engineProxy, lifecycle, keyMemory);
   }
 
-  /**
-   * Adds the routes that other managers may forward here. Routes about this daemon itself or its
-   * engine are not among them.
-   */
+  /** Adds the routes that other managers may forward here; none is about this host itself. */
   public static void addPassedOn(
       Router.Builder routes,
       EngineProxy engineProxy,
@@ -57,6 +49,7 @@ public final class SwarmApi {
     new VolumeChanges(new Gate(lifecycle), keyMemory).addTo(routes);
   }
 
+  /** Runs a write on the leader, once per idempotency key, and its dry run on this manager. */
   private static Handler changing(Gate gate, Idempotency keyed, Handler handler) {
     return gate.changing(keyed.once(handler), handler);
   }

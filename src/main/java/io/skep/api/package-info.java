@@ -1,4 +1,4 @@
-/** The Docker Engine API for swarm objects. This package has what all kinds of objects share. */
+/** The HTTP API, Docker's and Skep's own. This package holds the code that all routes share. */
 @NullMarked
 package io.skep.api;
 

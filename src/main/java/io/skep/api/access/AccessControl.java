@@ -27,11 +27,12 @@ import java.util.Optional;
 import java.util.function.Supplier;
 
 /**
- * The one place where requests of clients are allowed or refused, whether this daemon, the leader
- * or an engine answers them. See {@code docs/access.md}.
+ * Authenticates and authorizes every client request, whether this daemon, the leader or a Docker
+ * engine will answer it. A trusted client, such as root on the socket, skips the permission checks,
+ * but may still need a second person's approval. See {@code docs/access.md}.
  */
 public final class AccessControl implements RequestFilter {
-  /** Tells the handler that creates a container which token or certificate its creator has used. */
+  /** The header that passes the client's credential fingerprint to the container-create handler. */
   public static final String CREDENTIAL = "Skep-Credential";
 
   private static final int LARGEST_PUBLIC_BODY = 4096;
@@ -47,7 +48,6 @@ public final class AccessControl implements RequestFilter {
   private final AccessLog log;
   private final ApprovalFilter approvals;
 
-  /** Creates it for a daemon. */
   public AccessControl(
       SwarmLifecycle lifecycle, Identities identities, TaskProxy tasks, EngineProxy engine) {
     this.lifecycle = lifecycle;
@@ -111,7 +111,8 @@ public final class AccessControl implements RequestFilter {
     } else if (identities.policy().ca() != null
         && rule.kind() != Kind.ACCESS
         && ApprovalFilter.concerns(rule)) {
-      // The engine's own networks must work without a leader, and so must an outdated plan.
+      // Catch up with the leader first, except for networks and for dry runs that accept stale
+      // data, because local networks and such dry runs must work without a leader.
       boolean isStale =
           ApprovalFilter.isDry(request, rule) && Gate.takesStale(request.head().headers());
       if (rule.kind().isShared() && rule.kind() != Kind.NETWORK && !isStale) {
@@ -134,7 +135,8 @@ public final class AccessControl implements RequestFilter {
       return;
     }
     if (rule.scope() != Scope.CONTAINER) {
-      // These routes need their rights for all containers, so the name can be resolved afterwards.
+      // These routes need permission for all containers, so container names can be resolved after
+      // authorization.
       references.resolve(request);
     }
     if (container != null || !trusted) {
@@ -163,7 +165,7 @@ public final class AccessControl implements RequestFilter {
     Supplier<Optional<Principal>> proof = () -> identities.authenticate(request.peer(), headers);
     Optional<Principal> client = proof.get();
     if (client.filter(identities::isTrusted).isEmpty()) {
-      // What any manager has granted or revoked counts at once.
+      // Catch up with the leader, so that a grant or revocation on any manager applies immediately.
       ApiException.await(Gate.upToDate(lifecycle));
       client = proof.get();
     }
@@ -178,6 +180,7 @@ public final class AccessControl implements RequestFilter {
     }
   }
 
+  /** Returns the task container that the request targets; empty if it targets none. */
   private Optional<TaskContainer> container(
       IncomingRequest request, RouteRule rule, ActiveSwarm swarm) {
     return switch (rule.scope()) {

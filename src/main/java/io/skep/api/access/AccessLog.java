@@ -35,14 +35,17 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/** Has the leader write down what this manager has decided on its clients. */
+/**
+ * Sends access decisions to the leader, which stores them in the event log: denied requests,
+ * container access (exec, attach, copy, kill) and requests for approval.
+ */
 public final class AccessLog {
   private static final String PATH = InternalRequest.PREFIX + "access";
   private static final String NEEDED =
       "a valid token or client certificate is needed; see 'skep access --help'";
   private static final int LONGEST = 300;
 
-  /** One of refusal, entered and asked is set. */
+  /** The message to the leader: one of a denial, a container access or an approval request. */
   private record Note(
       String request,
       @Nullable String refusal,
@@ -50,38 +53,38 @@ public final class AccessLog {
       @Nullable ApprovalRequested asked,
       @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable Approved approved) {}
 
-  /** Bounds what strangers can make this manager send. */
+  /** Limits the refusals in flight, because unauthenticated clients can cause them. */
   private final Semaphore refusals = new Semaphore(16);
 
   private final FormerCredentials former = new FormerCredentials();
   private final Gate gate;
 
-  /** Creates the log of the swarm behind this gate. */
   public AccessLog(Gate gate) {
     this.gate = gate;
   }
 
-  /** Adds the leader's route to those for other managers. */
+  /** Adds the internal route on which the leader receives the messages of other managers. */
   public void addTo(Router.Builder routes) {
     routes.post(PATH, gate.leading(this::write));
   }
 
-  /** Does not wait; in a flood, some are not recorded. */
+  /** Records a denied request asynchronously. Drops the record if too many are in flight. */
   void refused(IncomingRequest request, String reason) {
-    // With this, the dashboard finds out whether it has to show its sign-in page.
+    // The dashboard sends this request to find out whether to show its sign-in page.
     boolean asksWhoItIs =
         reason.equals(NEEDED)
             && request.sentPath().equals("/skep/v1/access/self")
             && request.head().headers().value("Authorization").isEmpty();
     if (!asksWhoItIs && refusals.tryAcquire()) {
-      // The client can read its refusals, so they must not tell the ids behind foreign names.
+      // Record the path as sent, not with resolved IDs: the client can read its own refusals, and
+      // must not learn the IDs of objects that it may not read.
       String asked = cut(request.head().method() + " " + request.sentPath());
       send(request, new Note(asked, cut(reason), null, null, null))
           .whenComplete((done, failure) -> refusals.release());
     }
   }
 
-  /** Says why a client is not accepted, and names a credential that was valid once. */
+  /** Returns the 401 message, which says so if the credential has expired or was revoked. */
   String whyUnknown(IncomingRequest request) {
     try {
       return former
@@ -95,7 +98,7 @@ public final class AccessLog {
     }
   }
 
-  /** How the route leads into a container; empty if it does not. */
+  /** Returns the kind of container access that the route gives, or "" if it gives none. */
   private static String entry(RouteRule rule) {
     return switch (rule.method() + " " + rule.operation()) {
       case "POST exec" -> "exec";
@@ -108,9 +111,12 @@ public final class AccessLog {
   }
 
   /**
-   * Nobody enters a container before that is in the log, except an admin of its host, who could use
-   * the engine anyway and may have to while the swarm is broken. That is left to the node's own
-   * records, unless those wait for the end of an upgrade and the leader can take it now.
+   * Records an exec, attach, copy or kill, and throws if that fails, so that no access goes
+   * unlogged.
+   *
+   * <p>An admin of the container's host is never blocked, because they can use the engine directly
+   * and may need access while the swarm is broken. The node's own request log records their access.
+   * While an unfinished upgrade holds that log back, a reachable leader is tried for one second.
    *
    * @param here this node
    * @param atHome whether the client is an admin of the container's host
@@ -151,7 +157,7 @@ public final class AccessLog {
     }
   }
 
-  /** Before format 3 the leader may be of a release that refuses the newer fields. */
+  /** Omits newer fields before storage format 3, because an older leader would reject them. */
   private ContainerEntered describe(
       IncomingRequest request,
       RouteRule rule,
@@ -190,7 +196,7 @@ public final class AccessLog {
     return cut(request.head().method() + " " + request.target().path());
   }
 
-  /** The text comes from anybody, and will be shown on terminals. */
+  /** Truncates untrusted text and replaces control characters, because terminals will show it. */
   private static String cut(String text) {
     return text.substring(0, Math.min(LONGEST, text.length())).replaceAll("\\p{Cc}", "?");
   }
@@ -230,7 +236,7 @@ public final class AccessLog {
         .orElseGet(swarm.ids()::next);
   }
 
-  /** Format 1 has no event for entering a container, but it can say that the record was refused. */
+  /** Records the access as a refused command, because storage format 1 has no event for it. */
   private static void noteEarly(ActiveSwarm swarm, Meta meta, ContainerEntered entered) {
     String what = cut((entered.action() + " " + String.join(" ", entered.command())).strip());
     swarm

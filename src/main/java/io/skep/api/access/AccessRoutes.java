@@ -35,14 +35,13 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.BiFunction;
 import java.util.function.Function;
 
-/** {@code /skep/v1/access}: shows and changes the policy. */
+/** {@code /skep/v1/access}: shows and changes the access policy (roles, grants, credentials). */
 public final class AccessRoutes {
   private static final String PATH = "/skep/v1/access";
   private static final long MOST_SECONDS = Duration.ofDays(3650).toSeconds();
 
   private final Gate gate;
 
-  /** Creates the routes. */
   public AccessRoutes(Gate gate) {
     this.gate = gate;
   }
@@ -70,7 +69,7 @@ public final class AccessRoutes {
     new ApprovalRoutes(gate).addChanges(routes);
   }
 
-  /** Adds the leader's route that only other managers can reach. */
+  /** Adds the leader's internal route, which only other managers can reach. */
   public void addInternal(Router.Builder routes) {
     ApprovalLog.addTo(routes, gate);
   }
@@ -101,7 +100,7 @@ public final class AccessRoutes {
         request -> CompletableFuture.completedFuture(ApiResponse.json(200, answer.apply(request))));
   }
 
-  /** The function returns the change, and may add fields to the response. */
+  /** Commits the event that the function builds; the function may add fields to the response. */
   private Handler change(BiFunction<ApiRequest, ObjectNode, AccessEvent> change) {
     return gate.leading(
         request -> {

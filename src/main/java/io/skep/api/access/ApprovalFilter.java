@@ -26,13 +26,16 @@ import java.util.Set;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Holds requests back until a second person has agreed. See {@code docs/access.md}. */
+/**
+ * Enforces the two-person rule: rejects a protected request with 403 until a second person has
+ * approved it and the client repeats it. See {@code docs/access.md}.
+ */
 record ApprovalFilter(ApprovalLog log) {
   private static final Logger LOG = LoggerFactory.getLogger(ApprovalFilter.class);
   private static final int DIGITS = 32;
   private static final int UNAVAILABLE = 503;
 
-  /** Reads and the later steps of an exec need none, and a dry run only learns of it. */
+  /** Whether the route can need approval. Reads and the follow-up calls of an exec never do. */
   static boolean concerns(RouteRule rule) {
     return rule.scope() == Scope.CONTAINER
         ? rule.recording() == Recording.ENTRY
@@ -46,7 +49,10 @@ record ApprovalFilter(ApprovalLog log) {
         && request.query().flag("dryRun");
   }
 
-  /** Returns if the request needs no approval or has one; otherwise asks for one, and throws. */
+  /**
+   * Returns normally if the request needs no approval or has one. Otherwise records a request for
+   * approval and throws 403. A dry run is only marked with a header that says approval is missing.
+   */
   void require(IncomingRequest request, RouteRule rule, ActiveSwarm swarm, RequestActions wanted)
       throws IOException {
     Policy policy = swarm.view().current().policy();
@@ -101,7 +107,7 @@ record ApprovalFilter(ApprovalLog log) {
     }
   }
 
-  /** Until an upgrade is finished there are no cluster volumes, and some nodes lack their kind. */
+  /** Drops cluster-volume actions during an upgrade, because older nodes lack that kind. */
   private static List<Action> storable(List<Action> actions, ActiveSwarm swarm) {
     return swarm.view().current().allows(Feature.CLUSTER_VOLUMES)
         ? actions
@@ -109,8 +115,8 @@ record ApprovalFilter(ApprovalLog log) {
   }
 
   /**
-   * Returns the id of the approval that a request needs. An open one covers only the changes that
-   * it lists, so the request gets another id if it would by now change something else too.
+   * Returns the ID of the approval that a request needs. An open approval covers only the changes
+   * that it lists, so the request gets a different ID if it would now change more.
    */
   private static String id(
       ActiveSwarm swarm, AccessEnabled ca, String identity, RequestActions wanted) {
@@ -129,12 +135,12 @@ record ApprovalFilter(ApprovalLog log) {
         : usual;
   }
 
-  /** With a secret in it, so that the id tells nothing about the body. */
+  /** Hashes the request with the CA key, so that the ID reveals nothing about the body. */
   private static String id(ActiveSwarm swarm, AccessEnabled ca, String identity) {
     return Tokens.fingerprint(ClientCaKey.of(swarm, ca) + identity).substring(0, DIGITS);
   }
 
-  /** Whether the request that a dry run stands for has its approval. */
+  /** Whether the same request without {@code dryRun} has been approved. */
   private static boolean isApproved(
       IncomingRequest request, ActiveSwarm swarm, AccessEnabled ca, RequestActions wanted)
       throws IOException {
@@ -156,7 +162,7 @@ record ApprovalFilter(ApprovalLog log) {
     return false;
   }
 
-  /** Has a step of an approval wait for a request that is using it. */
+  /** Makes an approve, reject or withdraw request wait for any request using that approval. */
   static void putInLine(IncomingRequest request, RouteRule rule) {
     String id = rule.asked(request.target());
     if (id.matches("[0-9a-f]{1,64}")) {
@@ -165,6 +171,7 @@ record ApprovalFilter(ApprovalLog log) {
     }
   }
 
+  /** Returns a message suffix that says how the previous approval of the request ended. */
   private static String earlier(Approval approval) {
     return switch (approval.state()) {
       case PENDING, APPROVED -> "";
@@ -180,7 +187,10 @@ record ApprovalFilter(ApprovalLog log) {
     };
   }
 
-  /** What an engine does is in no log, so only a clear refusal gives the approval back. */
+  /**
+   * Consumes the approval before the request runs, because the event log will not show whether the
+   * engine carried it out. The approval is restored only if the request clearly failed.
+   */
   private void useInAdvance(IncomingRequest request, String id, ActiveSwarm swarm) {
     String attempt = swarm.ids().next();
     try {
@@ -193,7 +203,7 @@ record ApprovalFilter(ApprovalLog log) {
     }
     request.onOutcome(
         (status, body) -> {
-          // A gateway's errors leave open whether the engine has got the request.
+          // A status above 500 (a gateway error) leaves open whether the engine got the request.
           if (status >= 400 && status <= 500) {
             giveBack(request, id, attempt);
           }

@@ -16,15 +16,15 @@ import java.util.Objects;
 import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
-/** Has the leader write down the steps of approvals that this manager's filter has taken. */
+/** Has the leader store that an approval was requested, used, or restored after a failure. */
 record ApprovalLog(Gate gate, AccessLog requests) {
   private static final String PATH = InternalRequest.PREFIX + "approval";
 
-  /** One of the last two fields is set. */
+  /** The message to the leader. Exactly one of {@code used} and {@code returned} is set. */
   private record Step(
       String request, @Nullable ApprovalUsed used, @Nullable ApprovalReturned returned) {}
 
-  /** Adds the leader's route to those for other managers. */
+  /** Adds the internal route on which the leader receives the messages of other managers. */
   static void addTo(Router.Builder routes, Gate gate) {
     routes.post(PATH, gate.leading(request -> store(gate, request)));
   }

@@ -27,7 +27,7 @@ import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 
-/** {@code /skep/v1/access/approvals}: lists, approves, rejects and withdraws requests. */
+/** The routes that list, approve, reject and withdraw requests awaiting a second person. */
 record ApprovalRoutes(Gate gate) {
   private static final String PATH = "/skep/v1/access/approvals";
 
@@ -90,7 +90,7 @@ record ApprovalRoutes(Gate gate) {
         });
   }
 
-  /** The client's own, and those that it may approve; the oldest first. */
+  /** Lists the client's own requests and those that it may approve, oldest first. */
   private ArrayNode list(ApiRequest request, Rights rights) {
     ArrayNode list = Json.object().arrayNode();
     for (Approval each :

@@ -17,11 +17,11 @@ import java.util.Objects;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Says what a request would do, for the person who approves it. Masks credentials. */
+/** Describes what a request would change, for the person who approves it. Masks credentials. */
 final class AskedChanges {
   private AskedChanges() {}
 
-  /** Returns the entries in which two specs differ; the first is null for a new object. */
+  /** Returns one line for each field that differs; {@code before} is null for a new object. */
   static List<String> between(SwarmView view, @Nullable Object before, Object after) {
     JsonNode old = before == null ? Json.object() : DockerMapper.tree(before);
     return Differences.in(Masking.ON, view).between(old, DockerMapper.tree(after)).stream()
@@ -42,7 +42,7 @@ final class AskedChanges {
         .toList();
   }
 
-  /** The values of variables are often passwords, and are not stored. */
+  /** Describes an exec. Omits the values of environment variables, which are often passwords. */
   static String of(ExecConfig exec) {
     ObjectNode told = (ObjectNode) DockerMapper.tree(exec);
     List<String> variables =

@@ -16,15 +16,19 @@ import java.io.IOException;
 import java.util.Comparator;
 import java.util.Map;
 
-/** Finds the object in the path of a request as its handler would. */
+/**
+ * Resolves the object named in a request's path, by the same rules as the route's handler. To pin
+ * an object is to replace its name in the path by its ID, so that the handler acts on the object
+ * that was authorized.
+ */
 final class AskedObjects {
   private static final int SHORT_ID = 12;
 
   private AskedObjects() {}
 
   /**
-   * Finds it and puts its id into the path; throws {@link ApiException} if there is not exactly
-   * one. A predefined network keeps its name, by which the engine knows it.
+   * Finds and pins the object; throws {@link ApiException} unless exactly one matches. A predefined
+   * network keeps its name, because the engine knows it only by name.
    */
   static Labelled pin(SwarmView view, IncomingRequest request, RouteRule rule) {
     Labelled found = find(view, rule, rule.asked(request.target()));
@@ -43,13 +47,16 @@ final class AskedObjects {
     }
     Labelled found = Labelled.find(view, rule.kind(), asked);
     if (rule.kind() == Kind.NETWORK && !found.name().equals(asked) && asked.length() < SHORT_ID) {
-      // The name of a network of the engine comes before the start of an id.
+      // Reject a short ID prefix, because it may be the name of a local network, which wins.
       throw new ApiException(404, "network " + asked + " not found");
     }
     return found;
   }
 
-  /** An explanation is also asked for by a slot, or by a service for its newest task. */
+  /**
+   * Resolves the argument of {@code explain}, which may also name a slot, or a service for its
+   * newest task. Returns the task's ID, or the argument if it names neither.
+   */
   private static String slot(SwarmView view, String asked) {
     return new DisplayNames(view)
         .taskIn(asked)
@@ -64,8 +71,8 @@ final class AskedObjects {
   }
 
   /**
-   * Finds the object at a past moment, among those that were in the client's sight then, and ties
-   * the request to that object and that moment.
+   * Finds the object in a past state, among the objects that the client could see then, and pins
+   * both the object and that state's event index.
    */
   static Labelled pinInPast(
       Gate gate, IncomingRequest request, RouteRule rule, AsOf moment, Sight sight)
@@ -73,7 +80,7 @@ final class AskedObjects {
     SwarmView past = ApiException.await(gate.view(moment, request.toApiRequest()));
     Labelled found = find(ReadableViews.of(past, sight), rule, rule.asked(request.target()));
     request.pin(rule.position(), found.id());
-    // The first value of a parameter counts.
+    // Prepended, because the first value of a parameter wins.
     request.replaceQuery(AsOf.PARAMETER + "=" + past.index() + "&" + request.target().rawQuery());
     return found;
   }

@@ -4,11 +4,11 @@ import io.skep.api.gate.ActiveSwarm;
 import io.skep.api.http.ApiException;
 import io.skep.entity.access.AccessEvent.AccessEnabled;
 
-/** The key of the CA for the API's servers and clients. */
+/** Decrypts the private key of the CA that signs the API's server and client certificates. */
 final class ClientCaKey {
   private ClientCaKey() {}
 
-  /** Decrypts it; throws {@link ApiException} 409 if this swarm cannot. */
+  /** Throws {@link ApiException} 409 if the key was encrypted by another swarm. */
   static String of(ActiveSwarm swarm, AccessEnabled ca) {
     try {
       return swarm.secrets().open(ca.key());

@@ -23,10 +23,13 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Judges one request of a client that is no admin of the host by its rights.
+ * Authorizes one request of a client that is not an admin of the host.
  *
- * @param now returns the rights that it has at the moment
- * @param refusal records a denial, and returns its error
+ * <p>A coarse check comes first: whether the client may use the route on any object at all. The
+ * exact check then uses the objects that the request names.
+ *
+ * @param now returns the client's current rights, which may change during a long response
+ * @param refusal records a denial, and returns the exception to throw
  */
 record ClientRights(
     IncomingRequest request,
@@ -35,7 +38,7 @@ record ClientRights(
     Function<String, ApiException> refusal) {
   private static final Action ANY_TASK = new Action(Verb.READ, Kind.SERVICE);
 
-  /** Throws {@link ApiException} unless the request is allowed; limits what it may show. */
+  /** Throws {@link ApiException} if denied; limits the response to what the client may read. */
   RequestActions authorize(
       Gate gate, ActiveSwarm swarm, @Nullable TaskContainer container, Predicate<NodeId> isLocal)
       throws IOException {
@@ -72,7 +75,7 @@ record ClientRights(
       request.showOnly(rights);
     }
     if (rule.scope() == Scope.HISTORY) {
-      // A stream goes on with the rights that it began with.
+      // A stream filters by the rights at its start, so cut it off if they shrink.
       boolean isWhole = rights.allow(Sight.WHOLE_HISTORY);
       request.continueWhile(
           () -> now.get().allow(Sight.WHOLE_HISTORY) || (!isWhole && now.get().readAllOf(rights)));
@@ -81,12 +84,12 @@ record ClientRights(
     return exactly;
   }
 
-  /** Whether the route may be of use to the client, whatever its object. */
+  /** The coarse check: whether the client may use the route on at least one possible object. */
   private boolean mayTry(List<Action> roughly) {
     Rights rights = now.get();
     boolean hasAll = roughly.stream().allMatch(rights::allowSome);
     return switch (rule.scope()) {
-      // Commands for stacks list all kinds, and an empty list tells nothing.
+      // Stack commands list every kind of object, and an empty list reveals nothing.
       case LIST -> !rights.rules().isEmpty();
       case DEPLOYMENT ->
           hasAll
@@ -109,7 +112,7 @@ record ClientRights(
     return RequestActions.NONE;
   }
 
-  /** A worker knows no objects of the swarm, so a right must hold for all of their kind. */
+  /** Requires rights for all objects of the kind, because a worker cannot look up their labels. */
   void authorizeOnWorker() throws IOException {
     rule.actions(rule.kind(), null).forEach(this::require);
     requireUnambiguous();
@@ -121,7 +124,7 @@ record ClientRights(
     }
   }
 
-  /** Leaves an engine no way to read the request otherwise than it was judged. */
+  /** Rejects a request that the engine might parse differently than it was authorized. */
   private void requireUnambiguous() throws IOException {
     if (!RouteRule.isPlain(request.target()) || !request.head().protocol().equals("HTTP/1.1")) {
       throw new ApiException(

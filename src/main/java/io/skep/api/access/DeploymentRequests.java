@@ -36,13 +36,17 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** Reads the requests about deployments, and pins the deployment and the plan that were judged. */
+/**
+ * Determines the permissions that deployment requests need; see {@link RequestReaders}. Computes
+ * the deployment's draft (its plan) and attaches it to the request, so that the handler carries out
+ * what was authorized.
+ */
 final class DeploymentRequests {
   private DeploymentRequests() {}
 
   static RequestActions deploy(RequestContext it) throws IOException {
     JsonNode body = body(it);
-    // The images are surveyed first, because rights and approvals must also cover a rebuilt image.
+    // Query the nodes' images first, because rights and approvals must cover a rebuilt image too.
     Drafter drafter =
         ApiException.await(
             Drafts.ofStack(
@@ -54,7 +58,8 @@ final class DeploymentRequests {
                 .withImageSurvey(it.swarm(), it.request().toApiRequest()));
     RequestActions actions = of(it, drafter);
     Draft draft = drafter.draft(it.swarm(), it.view(), meta(it));
-    // Only a client with the rights has nodes asked for containers, so these are not known yet.
+    // A takeover is described by its Compose project, not by its containers, because nodes are
+    // queried for containers only after the client is authorized.
     return Drafts.takenOver(body)
         .map(
             project ->
@@ -88,7 +93,10 @@ final class DeploymentRequests {
     return of(it, Drafts.ofOperation(operation, it.asked(), body(it)));
   }
 
-  /** The rollback is part of what its author was allowed. To stop half way is not. */
+  /**
+   * The deployment's author may roll it back without a new approval, because the rollback was
+   * approved with it. Stopping it halfway was not.
+   */
   static RequestActions cancel(RequestContext it) throws IOException {
     boolean rollsBack = body(it).path("rollback").asBoolean(true);
     Deployment deployment = pin(it).value();
@@ -106,7 +114,7 @@ final class DeploymentRequests {
         .harmlessIf(isAuthor && rollsBack);
   }
 
-  /** The output is that of the service which has failed. */
+  /** Reading a deployment's output needs rights for the service that failed. */
   static RequestActions output(RequestContext it) {
     Deployment deployment = pin(it).value();
     Map<String, String> labels =
@@ -141,7 +149,7 @@ final class DeploymentRequests {
     Map<Action, String> needs = DraftNeeds.of(draft, references);
     Function<Action, String> name =
         action -> {
-          // The words of a denial must not depend on which version has the content that was sent.
+          // A denial must not reveal which version of a secret or config matches the sent content.
           String sake = needs.getOrDefault(action, "");
           ViewReferences.Named used = references.used().get(action);
           return used == null
@@ -150,7 +158,8 @@ final class DeploymentRequests {
               : used.name();
         };
     AuthorizedDraft.attachTo(it.request(), drafter, draft, hidden(it, draft));
-    // The files may be in another directory, and the credentials newer, when a pipeline runs again.
+    // Identify the approval by the plan and the contents, not by the body: a pipeline that runs
+    // again may send other paths and newer credentials.
     String contents = contents(draft, it.swarm().secrets());
     return RequestActions.about(DeploymentSummary.purpose(draft.spec()))
         .needing(List.copyOf(needs.keySet()), name)
@@ -159,6 +168,7 @@ final class DeploymentRequests {
         .harmlessIf(!draft.problems().isEmpty() || !draft.changes().any());
   }
 
+  /** Returns the parts of the draft that the client may not read. */
   private static List<Hidden> hidden(RequestContext it, Draft draft) {
     return Stream.of(Hidden.values())
         .filter(each -> !toSee(each, draft).stream().allMatch(it.rights()::allow))
@@ -173,6 +183,7 @@ final class DeploymentRequests {
     };
   }
 
+  /** Returns the decrypted content of the draft's secrets and configs, in Base64. */
   private static String contents(Draft draft, Decrypter box) {
     return draft.changes().payloads().stream()
         .flatMap(

@@ -21,7 +21,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 
-/** Reads the requests for containers, and for new one-off tasks. */
+/** Determines the permissions for requests about a container, and for {@code skep run}. */
 final class EntryRequests {
   private EntryRequests() {}
 
@@ -40,7 +40,10 @@ final class EntryRequests {
     return ofTask(it, it.container(), exec.privileged()).describedAs(AskedChanges.of(exec));
   }
 
-  /** A run needs what entering a task of the service does, and holds only for the judged spec. */
+  /**
+   * A one-off task needs the same rights as an exec in the service. The service's revision is put
+   * into the query, so that the request fails if the spec changes after authorization.
+   */
   static RequestActions run(RequestContext it) throws IOException {
     Labelled found = it.pinObject();
     IncomingRequest request = it.request();

@@ -19,8 +19,9 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Says whose a token or certificate was that is not accepted any more. The policy forgets those, so
- * they are read from its events, each event once. Thread-safe; may read from the disk.
+ * Explains that a token or certificate has expired or was revoked. The current policy does not keep
+ * such credentials, so this class reads the policy's events, each once. Thread-safe; may read from
+ * disk.
  */
 final class FormerCredentials {
   private final Map<String, CredentialIssued> issued = new HashMap<>();
@@ -28,7 +29,7 @@ final class FormerCredentials {
   private @Nullable ActiveSwarm source;
   private long read;
 
-  /** Returns why the proof of a client does not count; empty if this swarm never issued it. */
+  /** Returns why the client's credential is invalid; empty if it is valid or was never issued. */
   Optional<String> explain(ActiveSwarm swarm, ApiPeer peer, Headers headers, Instant now) {
     return Optional.of(Identities.credential(peer, headers))
         .filter(fingerprint -> !fingerprint.isEmpty())

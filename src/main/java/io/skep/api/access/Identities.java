@@ -26,13 +26,13 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Who clients are, and which rights they have. Thread-safe. */
+/** Authenticates clients and looks up their rights. Thread-safe. */
 public final class Identities {
   private static final Logger LOG = LoggerFactory.getLogger(Identities.class);
   private static final String BEARER = "Bearer ";
   private static final String ADMIN = "admin";
 
-  /** They can read the swarm's keys from the disk, so no policy could limit them. */
+  /** Root and the daemon's user are always admins, because they can read the keys on disk. */
   private static final List<String> OWNERS =
       List.of("unix:root", "unix:" + System.getProperty("user.name"));
 
@@ -42,10 +42,10 @@ public final class Identities {
   private final Map<Principal, String> taskRoles = new ConcurrentHashMap<>();
 
   /**
-   * Creates it for a daemon.
+   * Creates the authenticator.
    *
-   * @param marker a file that says that the policy is enforced, for the time in which the manager
-   *     is locked or still reads its log
+   * @param marker a file whose existence means that access control is on; needed while the manager
+   *     is locked or still replaying its log, and so does not know the policy
    */
   public Identities(SwarmLifecycle lifecycle, Sessions sessions, Path marker) {
     this.lifecycle = lifecycle;
@@ -53,7 +53,7 @@ public final class Identities {
     this.marker = marker;
   }
 
-  /** Writes the marker as soon as this view has a policy. */
+  /** Creates the marker file as soon as the view shows that access control is on. */
   public void follow(LiveView live) {
     mark(live.listen(ViewListener.of(Set.of(EntityKind.ACCESS), (view, events) -> mark(view))));
   }
@@ -71,16 +71,11 @@ public final class Identities {
     }
   }
 
-  /**
-   * Gives a task of this node its rights, whether the policy is enforced or not.
-   *
-   * @param role null for all rights, as the engine's socket would give
-   */
+  /** Grants a local task a role, even with access control off. A null role means all rights. */
   public void admit(Principal task, @Nullable String role) {
     taskRoles.put(task, role == null ? ADMIN : role);
   }
 
-  /** Takes all rights from a task. */
   public void dismiss(Principal task) {
     taskRoles.remove(task);
   }
@@ -94,7 +89,8 @@ public final class Identities {
   }
 
   /**
-   * Whether the client is an admin without the policy. Until that is enforced, all local ones are.
+   * Whether the client is an admin regardless of the policy. While access control is off, all
+   * clients of the socket and of the plain TCP port are.
    */
   boolean isTrusted(Principal client) {
     return isOwner(client)
@@ -119,9 +115,7 @@ public final class Identities {
                     .toList());
   }
 
-  /**
-   * Returns who the client is; empty if it has no valid proof. A token counts before a certificate.
-   */
+  /** Returns the client's identity, by token before certificate; empty if it is not valid. */
   Optional<Principal> authenticate(ApiPeer peer, Headers headers) {
     Optional<String> token = token(headers);
     if (token.isPresent()) {
@@ -129,7 +123,7 @@ public final class Identities {
     }
     X509Certificate certificate = peer.certificate();
     if (certificate != null) {
-      // A browser shows its certificate for the requests of any page.
+      // Reject cross-origin requests, because a browser sends its certificate for any page.
       boolean foreign =
           headers
               .values("Origin")
@@ -149,7 +143,7 @@ public final class Identities {
                     && (client.kind().equals("user") || client.isTask() || isTrusted(client)));
   }
 
-  /** Returns the fingerprint of the proof that {@link #authenticate} goes by; empty for none. */
+  /** Returns the fingerprint of the credential that {@link #authenticate} uses; "" for none. */
   static String credential(ApiPeer peer, Headers headers) {
     return token(headers)
         .or(() -> Optional.ofNullable(peer.certificate()).map(Tokens::fingerprint))

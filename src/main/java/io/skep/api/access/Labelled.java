@@ -18,11 +18,9 @@ import java.util.Map;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** An object as the policy sees it. */
+/** A swarm object, reduced to what access rules need: its ID, name and labels. */
 record Labelled(String id, String name, Map<String, String> labels) {
-  /**
-   * Finds an object as its handlers do; throws {@link ApiException} if there is not exactly one.
-   */
+  /** Finds an object as the handlers do; throws {@link ApiException} unless just one matches. */
   static Labelled find(SwarmView view, Kind kind, String asked) {
     return switch (kind) {
       case SERVICE -> {
@@ -48,7 +46,7 @@ record Labelled(String id, String name, Map<String, String> labels) {
     };
   }
 
-  /** The labels of all objects. */
+  /** Returns the labels of each object in the swarm. */
   static Stream<Map<String, String>> all(SwarmView view) {
     SharedObjects shared = view.shared();
     return Stream.of(
@@ -62,7 +60,7 @@ record Labelled(String id, String name, Map<String, String> labels) {
         .map(Immutable::sortedOrEmpty);
   }
 
-  /** A task has the present labels of its service. */
+  /** Returns a task with the name and the current labels of its service. */
   static Labelled task(SwarmView view, String id, Task task) {
     return of(id, task.serviceName(), ReadableViews.labels(view, task));
   }

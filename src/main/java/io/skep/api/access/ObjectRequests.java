@@ -18,7 +18,7 @@ import io.skep.model.spec.node.NodeSpec;
 import java.io.IOException;
 import java.util.List;
 
-/** Reads the writes of nodes, the swarm, networks, secrets and configs. */
+/** Determines the permissions for writes to nodes, the swarm, networks, secrets and configs. */
 final class ObjectRequests {
   private ObjectRequests() {}
 
@@ -32,7 +32,7 @@ final class ObjectRequests {
         .harmlessIf(old.equals(sent));
   }
 
-  /** A move stops the tasks of any service, and its refusals name them. */
+  /** Needs read access to all services, because a move may stop, and its errors name, any task. */
   static RequestActions moveData(RequestContext it) throws IOException {
     return it.on(it.pinObject())
         .needing(List.of(new Action(Verb.READ, Kind.SERVICE, null)))
@@ -73,7 +73,10 @@ final class ObjectRequests {
         .changing(AskedChanges.between(it.view(), bare, shown));
   }
 
-  /** Only the labels change. The approval is for the name that was sent, which may be wrong. */
+  /**
+   * Only the labels of a secret or config can change. The approval names the object as the request
+   * body does, although the handler may reject that name.
+   */
   static RequestActions updatePayload(RequestContext it, PayloadKind<?> kind) throws IOException {
     Labelled found = it.pinObjectToUpdate();
     PayloadSpec sent = kind.sentSpec(it.request().json());

@@ -24,7 +24,7 @@ import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
-/** Makes commands that are about all objects work for a client that may read only some. */
+/** Makes {@code docker inspect} and {@code docker ps} work for a client with limited rights. */
 record OwnObjects(SwarmView view, Rights rights) {
   private static final Set<String> INSPECTED =
       Set.of(
@@ -39,13 +39,13 @@ record OwnObjects(SwarmView view, Rights rights) {
           "secrets",
           "configs");
 
-  /** The filters that name another container, and so would tell whether that exists. */
+  /** Filters that name another container, and so would reveal whether that container exists. */
   private static final Set<String> RELATIVE = Set.of("before", "since");
 
   /**
-   * {@code docker inspect} tries one kind after another, and goes on only if it hears that there is
-   * no such object. So that is the answer if the name is of another object that the client may
-   * read.
+   * Throws 404, in place of a denial, if the name belongs to an object of another kind that the
+   * client may read. {@code docker inspect} tries one kind after another, and continues only on
+   * 404.
    */
   void passInspectOn(IncomingRequest request) {
     List<String> path = request.target().segments();
@@ -81,7 +81,7 @@ record OwnObjects(SwarmView view, Rights rights) {
     }
   }
 
-  /** Limits {@code docker ps} to the containers of the client's tasks, by the engine's filter. */
+  /** Limits {@code docker ps} to the client's task containers, by adding an {@code id} filter. */
   void listOwnContainers(IncomingRequest request, Predicate<NodeId> isLocal) {
     Map<String, List<String>> filters = Filters.parse(request.query().text("filters"), 400);
     if (RELATIVE.stream()

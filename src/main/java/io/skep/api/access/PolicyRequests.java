@@ -17,7 +17,10 @@ import java.time.Instant;
 import java.util.List;
 import java.util.function.Function;
 
-/** Reads the requests about the policy and approvals, for the filter and the handlers alike. */
+/**
+ * Parses requests that change the access policy or decide on an approval, and determines the
+ * permissions that they need. Authorization and the handlers share the parsing.
+ */
 final class PolicyRequests {
   private PolicyRequests() {}
 
@@ -33,7 +36,7 @@ final class PolicyRequests {
     return new ProtectionChanged(texts(body, "rules"));
   }
 
-  /** For a change that only its handler can make. */
+  /** Returns the route's permissions, with the raw body as the description for the approver. */
   static RequestActions any(RequestContext it) throws IOException {
     return it.onAll().describedAs(it.request().body().utf8String());
   }
@@ -47,12 +50,12 @@ final class PolicyRequests {
     return of(it, new CredentialRevoked(it.asked()));
   }
 
-  /** To approve or reject a request takes the rights that were noted with it. */
+  /** Approving or rejecting a request needs the permissions that were recorded with it. */
   static RequestActions decide(RequestContext it) {
     return RequestActions.NONE.needing(approval(it).actions());
   }
 
-  /** Who has asked may take the request back. */
+  /** The requester may always withdraw; anyone else needs the permissions to decide. */
   static RequestActions withdraw(RequestContext it) {
     boolean isOwn = approval(it).subject().equals(it.request().principal().subject());
     return isOwn ? RequestActions.NONE : decide(it);
@@ -74,7 +77,7 @@ final class PolicyRequests {
         : any(it).harmlessIf(policy.isOnlyTightenedBy(change));
   }
 
-  /** Whether the policy says so already. */
+  /** Whether the policy already contains the change. */
   private static boolean isInForce(AccessEvent change, Policy policy) {
     return switch (change) {
       case RoleDefined it ->

@@ -15,8 +15,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Reads promotions. The body is replaced by the revisions of the canaries, so an approval does not
- * hold for those of a later update.
+ * Determines the permissions for promoting canaries; see {@link RequestReaders}. Replaces the body
+ * with the canaries' revisions, so that an approval does not cover a later update's canaries.
  */
 final class PromotionRequests {
   private PromotionRequests() {}
@@ -26,7 +26,7 @@ final class PromotionRequests {
     return it.on(service).changing(pinCanaries(it, List.of(new ServiceId(service.id()))));
   }
 
-  /** Of a stack, the client gets the services that it may read or update. */
+  /** Covers only those services of the stack that the client may read or update. */
   static RequestActions stack(RequestContext it) throws IOException {
     String stack = it.request().target().segments().reversed().get(1);
     List<ServiceId> ids =
@@ -41,7 +41,7 @@ final class PromotionRequests {
         .changing(pinCanaries(it, ids));
   }
 
-  /** Returns what the canaries have that the old tasks lack. */
+  /** Puts the canaries' revisions into the body; returns how they differ from the old specs. */
   private static List<String> pinCanaries(RequestContext it, List<ServiceId> ids)
       throws IOException {
     ObjectNode body = Json.object();
@@ -54,7 +54,7 @@ final class PromotionRequests {
       changes.add("promote revision " + revision + " of " + service.name());
       changes.addAll(AskedChanges.between(it.view(), service.stable().spec(), service.spec()));
     }
-    it.request().body(); // What the client has sent must be consumed.
+    it.request().body(); // The original body must be read before it is replaced.
     it.request().replaceBody(body);
     return changes;
   }

@@ -17,13 +17,13 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
-/** Limits a rebalancing to the services that its client may update. */
+/** Limits a rebalance request to the services that the client may update. */
 final class RebalanceRequest {
   private static final Action OF_ALL = new Action(Verb.UPDATE, Kind.SERVICE);
 
   private RebalanceRequest() {}
 
-  /** Puts the ids of the services into the body, unless the client may update all. */
+  /** Also puts the services' IDs into the body, unless the client may update all services. */
   static RequestActions read(RequestContext it) throws IOException {
     RequestActions wanted = it.rights().allow(OF_ALL) ? it.onAll() : limited(it);
     return wanted.describedAs(it.request().body().utf8String());
@@ -48,7 +48,7 @@ final class RebalanceRequest {
       boolean isAllowed = it.rights().allow(update);
       if (isAllowed || !asked.isEmpty()) {
         ids.add(service.id());
-        // A service that its label protects is skipped, so nobody need approve that.
+        // Rebalancing skips a service that is protected by label, so that needs no approval.
         if (!isAllowed || !view.policy().protectsServiceBy(service.labels())) {
           needs.putIfAbsent(update, name);
         }

@@ -12,12 +12,11 @@ import io.skep.audit.record.RequestLog;
 import java.io.IOException;
 import java.util.Set;
 
-/** Has each request recorded as {@code routes.txt} says, once another filter has let it in. */
+/** Runs the access filter, then records the request for auditing as {@code routes.txt} says. */
 public final class RecordingFilter implements RequestFilter {
   private final RequestFilter access;
   private final Recorder recorder;
 
-  /** Creates it for a daemon. */
   public RecordingFilter(
       RequestFilter access,
       RequestLog log,
@@ -39,7 +38,10 @@ public final class RecordingFilter implements RequestFilter {
     recorder.record(request, recording(rule, request.head().method(), request.target()));
   }
 
-  /** An engine may take a path that is not plain for another route than Skep does. */
+  /**
+   * Returns how to record a request. Without a rule, a path with {@code ..} or an encoded slash is
+   * never treated as a read, because the engine may route it differently than Skep.
+   */
   static Recording recording(RouteRule rule, String method, RequestTarget target) {
     if (!rule.equals(RouteRule.OTHERWISE)) {
       return rule.recording();

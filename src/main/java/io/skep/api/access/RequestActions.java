@@ -13,15 +13,16 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a request needs and would do, as one of the {@link RequestReaders} has found it.
+ * The permissions that a request needs, and what the request would do, for the case that a second
+ * person must approve it. Built by one of the {@link RequestReaders}.
  *
- * @param needs the actions, each with the name that a denial gives its object; empty for none
- * @param object the name of what the request is about; empty for none
- * @param detail what it would do, for a second person. Has no content of secrets, and no keys.
- * @param changes what it would change, entry by entry, without credentials
- * @param outcome what an approval is for; empty if that is the body
- * @param unchanged gives the answer if it asks for what is so already. Its handler would store it
- *     all the same, which might undo a change that comes in between.
+ * @param needs the required actions, each with its object's name for a denial message, or ""
+ * @param object the name of the request's target; empty for none
+ * @param detail what the request would do; contains no secret content and no keys
+ * @param changes the changes, one line each, without credentials
+ * @param outcome the text that an approval is bound to; empty to bind it to the request body
+ * @param unchanged supplies the response if the request changes nothing. The handler is then
+ *     skipped, because it would store the request anyway and might undo a concurrent change.
  */
 record RequestActions(
     Map<Action, String> needs,
@@ -33,13 +34,13 @@ record RequestActions(
     @Nullable Supplier<ApiResponse> unchanged) {
   static final RequestActions NONE = about("");
 
-  /** What a request that is carried out means for its approval. */
+  /** How carrying out the request affects its approval. */
   enum Effect {
-    /** It is carried out as its route usually is. */
+    /** The route's default. */
     USUAL,
-    /** An engine carries it out, although its route is also for objects of the swarm. */
+    /** The Docker engine carries it out, so the event log will not show the result. */
     OF_ENGINE,
-    /** It only takes rights away, or leaves an object as it is, and so needs no approval. */
+    /** It only removes rights, or changes nothing, and so needs no approval. */
     HARMLESS
   }
 
@@ -57,7 +58,7 @@ record RequestActions(
     return new RequestActions(all, object, detail, changes, outcome, effect, unchanged);
   }
 
-  /** Also describes the request by these changes. */
+  /** Returns a copy with these changes, which also become the description. */
   RequestActions changing(List<String> entries) {
     String words = String.join(", ", entries);
     return new RequestActions(needs, object, words, entries, outcome, effect, unchanged);
@@ -87,7 +88,10 @@ record RequestActions(
     return List.copyOf(needs.keySet());
   }
 
-  /** Returns the name of an action's object. A privilege of the route's kind is for its object. */
+  /**
+   * Returns the name of an action's object for a denial message. A privileged action on the route's
+   * kind defaults to the request's target.
+   */
   String nameOf(Action action, RouteRule rule) {
     String name = needs.getOrDefault(action, "");
     return name.isEmpty() && action.verb() == Verb.PRIVILEGED && action.kind() == rule.kind()
@@ -95,15 +99,16 @@ record RequestActions(
         : name;
   }
 
-  /** Returns what a second person reads of the request. */
+  /** Returns the one-line summary that the approver sees. */
   String words(IncomingRequest request) {
     String name = object.isEmpty() ? "" : " (" + object + ")";
     return (request.head().method() + " " + request.target().path() + name + " " + detail).strip();
   }
 
   /**
-   * Returns all that decides what the request does, but not the version of the object that it has
-   * seen. This text must not change between releases, as approvals are stored under its digest.
+   * Returns everything that determines the request's effect, except the object version in the
+   * query. The format must not change between releases, because approvals are stored under its
+   * digest.
    */
   String identity(IncomingRequest request, String rawQuery) throws IOException {
     String body = request.head().method().equals("PUT") ? "" : request.body().utf8String();

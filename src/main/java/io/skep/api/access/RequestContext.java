@@ -13,10 +13,11 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What one of the {@link RequestReaders} works with.
+ * The input of the {@link RequestReaders}, which determine the permissions that a request needs.
+ * The {@code on...} methods return the route's permissions for particular objects.
  *
- * @param container that of a task, if the request is about one
- * @param asked the object in the path, as the client has named it
+ * @param container the task container that the request targets, if any
+ * @param asked the object's name or ID in the path, as the client sent it
  */
 record RequestContext(
     IncomingRequest request,
@@ -26,12 +27,12 @@ record RequestContext(
     Rights rights,
     @Nullable TaskContainer container,
     String asked) {
-  /** Finds the object in the path and puts its id there, so that the handler finds no other. */
+  /** Replaces the object's name in the path by its ID, so that the handler gets the same object. */
   Labelled pinObject() {
     return AskedObjects.pin(view, request, rule);
   }
 
-  /** The same for an update. A version of the future would name an object that was not judged. */
+  /** Like {@link #pinObject}, but rejects a future version, which cannot have been authorized. */
   Labelled pinObjectToUpdate() {
     Labelled found = pinObject();
     String version = request.query().text("version");
@@ -42,31 +43,31 @@ record RequestContext(
     return found;
   }
 
-  /** The verbs of the route for all objects of its kind. */
+  /** For all objects of the route's kind. */
   RequestActions onAll() {
     return RequestActions.NONE.needing(rule.actions(rule.kind(), null));
   }
 
-  /** The verbs of the route for the object in the path. */
+  /** For the object in the path. */
   RequestActions on(Labelled found) {
     return onUpdated(found, found.labels());
   }
 
-  /** The verbs of the route for the object in the path, with its old and its new labels. */
+  /** For the object in the path, with both its old and its new labels. */
   RequestActions onUpdated(Labelled found, @Nullable Map<String, String> labels) {
     return RequestActions.about(found.name())
         .needing(rule.actions(rule.kind(), found.labels()), _ -> asked)
         .needing(rule.actions(rule.kind(), Immutable.sortedOrEmpty(labels)), _ -> asked);
   }
 
-  /** The verbs of the route for an object that it creates. */
+  /** For an object that the request creates. */
   RequestActions onNew(String name, @Nullable Map<String, String> labels) {
     return RequestActions.about(name).needing(rule.actions(rule.kind(), labels), _ -> name);
   }
 
   /**
-   * The verbs of the route for an object that the view lacks. Only clients with rights to all
-   * objects reach the handler, which may know more: a removed service, a network of the engine.
+   * For an object that is not in the view. Rethrows unless the client has rights for all objects,
+   * because the handler may still find a removed service or a local network.
    */
   RequestActions onMissing(ApiException missing) {
     if (!onAll().actions().stream().allMatch(rights::allow)) {

@@ -22,12 +22,11 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The readers that the rows of {@code routes.txt} name. A reader finds the actions that a request
- * needs, by the rules in {@link Needs}. It parses the request with the same function as the handler
- * does, and replaces names by the ids of the objects that it has judged.
+ * The readers that the access table, {@code routes.txt}, refers to by name. A reader determines the
+ * actions (permissions) that a request needs, by the rules in {@link Needs}. It parses the request
+ * with the same code as the handler, and replaces object names by the IDs that it has authorized.
  */
 final class RequestReaders {
-  /** Reads the requests of some routes. */
   @FunctionalInterface
   interface Reader {
     RequestActions read(RequestContext context) throws IOException;
@@ -95,7 +94,7 @@ final class RequestReaders {
     if (rule.scope() == Scope.OBJECT
         || rule.scope() == Scope.DEPLOYMENT
         || rule.kind() == Kind.ACCESS) {
-      request.body(); // before the view, as a client can delay it
+      request.body(); // Before taking the view, because a client can delay its body.
     }
     SwarmView view = swarm.view().current();
     String asked = rule.asked(request.target());
@@ -103,7 +102,7 @@ final class RequestReaders {
         .read(new RequestContext(request, rule, swarm, view, rights, container, asked));
   }
 
-  /** For a request whose body does not affect its rights: the scope and the verbs say it all. */
+  /** The reader for routes whose permissions depend only on the rule and the path, not the body. */
   static RequestActions plain(RequestContext it) throws IOException {
     return switch (it.rule().scope()) {
       case PUBLIC, NAMED, LOCAL, SOME, LIST, HISTORY, TASKS -> RequestActions.NONE;

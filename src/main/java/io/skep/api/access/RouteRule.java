@@ -24,7 +24,13 @@ import java.util.Set;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** What a route needs: a row of {@code routes.txt}. */
+/**
+ * The access rule of a route: one row of {@code routes.txt}. A client needs the rule's verbs (read,
+ * update, ...) on objects of the rule's kind.
+ *
+ * @param recording how requests are recorded for auditing
+ * @param reader determines the exact permissions from a request
+ */
 record RouteRule(
     String method,
     RoutePattern path,
@@ -35,38 +41,36 @@ record RouteRule(
     RequestReaders.Reader reader) {
   static final List<RouteRule> ALL = read();
 
-  /** For all paths without a row. */
+  /** The rule for all paths without a row. */
   static final RouteRule OTHERWISE = parse("* /{path*} all privileged:host request plain");
 
-  /** To which objects the verbs must apply. */
+  /** The objects for which the client must have the rule's verbs. */
   enum Scope {
-    /** Open to anybody. */
+    /** None; open to anybody. */
     PUBLIC,
-    /** Open to all who have proved who they are. */
+    /** None; open to all authenticated clients. */
     NAMED,
-    /**
-     * Open to users of the socket as themselves, so that no token can be turned into a longer one.
-     */
+    /** None; open to socket users without a token, so that no token can buy a longer-lived one. */
     LOCAL,
-    /** One of the verbs to at least one that may exist. */
+    /** At least one possible object, with at least one of the verbs. */
     SOME,
-    /** The response shows only those to which they apply. */
+    /** The response lists only the objects for which the client has the verbs. */
     LIST,
-    /** Open to all who may read any object; the response shows only what is in their sight. */
+    /** Any object; the response shows only the history that the client may see. */
     HISTORY,
-    /** To all containers, or the response shows only those of services that the client may read. */
+    /** All containers; otherwise the response shows only containers of readable services. */
     TASKS,
-    /** To all of the kind. */
+    /** All objects of the kind. */
     ALL,
-    /** To the one in the path, and the one in the body. */
+    /** The object in the path, and the object in the body. */
     OBJECT,
-    /** To the service of the container in the path; if it has none, to all containers. */
+    /** The service of the container in the path; all containers if it is not a task's. */
     CONTAINER,
-    /** The same for the container of the exec in the path. */
+    /** Like {@link #CONTAINER}, for the container of the exec instance in the path. */
     EXEC,
-    /** To all that the deployment in the path or the body changes. */
+    /** All objects that the deployment in the path or the body changes. */
     DEPLOYMENT,
-    /** To those of the request that is approved. */
+    /** The objects of the request that is being approved. */
     APPROVAL
   }
 
@@ -74,7 +78,7 @@ record RouteRule(
     return first(ALL.stream(), method, target);
   }
 
-  /** Returns the row of a request whose {@link VolumeScope} is known. */
+  /** Returns a request's rule. For a volume request, {@link VolumeScope} must have run first. */
   static RouteRule of(IncomingRequest request) {
     RouteRule rule = of(request.head().method(), request.target());
     return VolumeScope.concerns(request.target()) && VolumeScope.isCluster(request.head().headers())
@@ -82,7 +86,7 @@ record RouteRule(
         : rule;
   }
 
-  /** Docker has the same paths for both kinds of volumes, so these have a second row. */
+  /** Returns the rule for cluster volumes, which share Docker's paths with local volumes. */
   static RouteRule ofClusterVolumes(String method, RequestTarget target) {
     return first(ALL.stream().filter(rule -> rule.kind == Kind.CLUSTER_VOLUME), method, target);
   }
@@ -101,7 +105,7 @@ record RouteRule(
         && target.segments().stream().noneMatch(each -> each.contains("/") || each.equals(".."));
   }
 
-  /** Whether the route is about this host, or reads what its engine has without a manager. */
+  /** Whether the route concerns only this host, or reads data that needs no manager. */
   boolean worksOnWorkers() {
     return !kind.isShared()
         || (method.equals("GET")
@@ -109,18 +113,18 @@ record RouteRule(
                 .contains(path.segments().getFirst()));
   }
 
-  /** Whether the whole response may have objects or join tokens that these rights do not cover. */
+  /** Whether the unfiltered response may contain objects or join tokens beyond these rights. */
   boolean mayShowMoreThan(Rights rights) {
     if (scope == Scope.HISTORY) {
-      // The answer of why also says whether the client can read the last output, and that of undo
-      // whether it can bring a secret with a driver back.
+      // Two responses depend on further rights: "why" says whether the client may read a failed
+      // task's output, and "undo" whether it may restore a secret that has a driver.
       return !rights.allow(Sight.WHOLE_HISTORY)
           || (path.segments().contains("why") && !rights.allow(new Action(Verb.LOGS, Kind.SERVICE)))
           || (path.segments().contains("undo")
               && !rights.allow(new Action(Verb.PRIVILEGED, Kind.SECRET)));
     }
     if (scope == Scope.LIST && kind == Kind.CLUSTER_VOLUME) {
-      // Docker's list also has local volumes, and Skep's has services.
+      // Docker's volume list also has local volumes, and Skep's list names services.
       return !Stream.of(kind, Kind.VOLUME, Kind.SERVICE)
           .allMatch(each -> rights.allow(new Action(Verb.READ, each)));
     }
@@ -134,12 +138,12 @@ record RouteRule(
     return verbs.stream().map(verb -> new Action(verb, of, labels)).toList();
   }
 
-  /** The position of the object in the path; -1 if the path names none. */
+  /** Returns the index of the path segment that names the object; -1 if there is none. */
   int position() {
     return Math.max(path.segments().indexOf("{id}"), path.segments().indexOf("{task}"));
   }
 
-  /** The object as the client names it. */
+  /** Returns the object's name or ID as the client sent it; "" if the path names none. */
   String asked(RequestTarget target) {
     return position() < 0 ? "" : target.segments().get(position());
   }
@@ -162,7 +166,7 @@ record RouteRule(
     }
   }
 
-  /** A write that names no reader needs all rights, as nothing has looked at what it asks for. */
+  /** Parses a row. A write without a reader needs all rights, because nothing inspects its body. */
   static RouteRule parse(String line) {
     List<String> cells = List.of(line.split(" +"));
     RequestReaders.Reader reader = RequestReaders.BY_NAME.get(cells.getLast());

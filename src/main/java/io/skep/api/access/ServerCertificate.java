@@ -28,8 +28,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Gives TLS to the API of a manager whose policy is enforced. The certificate is made, or read from
- * its files, anew every hour.
+ * Supplies the TLS context for a manager's API; empty while access control is off. The certificate
+ * is reissued, or read again from the configured files, every hour.
  */
 public final class ServerCertificate implements Supplier<Optional<SSLContext>> {
   private static final Logger LOG = LoggerFactory.getLogger(ServerCertificate.class);
@@ -42,7 +42,7 @@ public final class ServerCertificate implements Supplier<Optional<SSLContext>> {
   private final SwarmLifecycle lifecycle;
   private final Config settings;
 
-  /** Creates it with the settings of {@code skep.tls}. */
+  /** Takes the {@code skep.tls} section of the configuration. */
   public ServerCertificate(SwarmLifecycle lifecycle, Config settings) {
     this.lifecycle = lifecycle;
     this.settings = settings;

@@ -17,11 +17,11 @@ import java.util.Map;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 
-/** What a client may do to a service, so that a page need not offer more. It grants nothing. */
+/** Lists what a client may do to a service, so that the dashboard can hide other actions. */
 public final class ServiceAbilities {
   private ServiceAbilities() {}
 
-  /** Returns some of scale, update, logs, exec and history. */
+  /** Returns a subset of scale, update, logs, exec and history. */
   public static List<String> of(SwarmView view, ServiceSpec spec, Rights rights) {
     Map<String, String> labels = Immutable.sortedOrEmpty(spec.labels());
     Predicate<Verb> may = verb -> rights.allow(new Action(verb, Kind.SERVICE, labels));

@@ -23,7 +23,7 @@ import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/** Reads creates, updates and rollbacks of services through {@link ServiceWrite}. */
+/** Determines the permissions needed to create, update or roll back a service. */
 final class ServiceRequests {
   private static final String ENV = "/TaskTemplate/ContainerSpec/Env";
 
@@ -99,7 +99,10 @@ final class ServiceRequests {
         : List.of();
   }
 
-  /** Changed variables count in the order of their names, as {@code --env-add} shuffles them. */
+  /**
+   * Returns the text that an approval is bound to: the spec as JSON. Changed environment variables
+   * are sorted by name, because {@code --env-add} shuffles them.
+   */
   private static String identity(ServiceSpec asked, @Nullable Service old) {
     JsonNode spec = DockerMapper.tree(asked);
     if (old != null
@@ -116,7 +119,7 @@ final class ServiceRequests {
     return wanted.describedAs("a rollback: " + wanted.detail());
   }
 
-  /** Gives the handler the spec with the ids of the networks that were judged, and returns it. */
+  /** Rewrites the body with network IDs, so that the handler uses the authorized networks. */
   private static ServiceSpec pinNetworks(RequestContext it, ServiceSpec sent) {
     ServiceSpec pinned = ServiceNetworks.resolved(it.view(), sent);
     it.request().replaceBody(DockerMapper.tree(pinned));

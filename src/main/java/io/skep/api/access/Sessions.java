@@ -9,10 +9,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.SequencedMap;
 
-/**
- * The one-time links and the sessions of browsers. They exist only in the memory of this daemon.
- * Thread-safe.
- */
+/** The dashboard's one-time sign-in links and sessions, kept only in memory. Thread-safe. */
 public final class Sessions {
   private static final Duration LINK = Duration.ofMinutes(5);
   private static final Duration SESSION = Duration.ofHours(12);
@@ -24,19 +21,16 @@ public final class Sessions {
   private final SequencedMap<String, SignIn> sessions = new LinkedHashMap<>();
   private final InstantSource clock;
 
-  /** Creates it without sessions. */
   public Sessions(InstantSource clock) {
     this.clock = clock;
   }
 
-  /** Returns a code that becomes a session once, within five minutes. */
+  /** Returns a code that can be redeemed for a session once, within five minutes. */
   public synchronized String link(Principal principal, List<String> groups) {
     return add(links, new SignIn(principal, groups, clock.instant().plus(LINK)));
   }
 
-  /**
-   * Returns the token of a session of twelve hours; empty if the code is wrong, used or expired.
-   */
+  /** Returns a new session's token; empty if the code is wrong, used or expired. */
   public synchronized Optional<String> redeem(String code) {
     return Optional.ofNullable(links.remove(Tokens.fingerprint(code)))
         .filter(this::isValid)
@@ -47,7 +41,6 @@ public final class Sessions {
                     new SignIn(link.principal(), link.groups(), clock.instant().plus(SESSION))));
   }
 
-  /** Ends all sessions of a client. */
   public synchronized void end(Principal principal) {
     sessions.values().removeIf(each -> each.principal().equals(principal));
   }

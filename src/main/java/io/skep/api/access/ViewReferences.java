@@ -26,13 +26,14 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds the objects of a view as the handlers do.
+ * Resolves the networks, secrets, configs and volumes that a spec refers to, as the handlers do,
+ * and remembers their names for denial messages.
  *
- * @param used gets their names, by the action that it takes to use them
+ * @param used collects the name of each resolved object, by the action needed to use it
  */
 record ViewReferences(SwarmView view, Rights rights, Map<Action, Named> used)
     implements References {
-  /** The name of an object, and what the client has called it. */
+  /** An object's real name, and the name or ID that the client sent. */
   record Named(String name, String asked) {}
 
   ViewReferences(SwarmView view, Rights rights) {
@@ -65,7 +66,7 @@ record ViewReferences(SwarmView view, Rights rights, Map<Action, Named> used)
     Volumes all = view.shared().volumes();
     List<VolumeSpec> found =
         all.selectedBy(mount).stream().map(id -> all.get(id).orElseThrow().spec()).toList();
-    // Not by their own names: a client may not know the members of a group.
+    // Record the mount's source, because the client may not be allowed to know a group's members.
     found.forEach(spec -> note(Kind.CLUSTER_VOLUME, spec.labels(), null, mount.source()));
     return found;
   }
@@ -85,8 +86,8 @@ record ViewReferences(SwarmView view, Rights rights, Map<Action, Named> used)
   }
 
   /**
-   * Returns the names for denials of the objects that were found. That of an object which the
-   * client may not read is given only if the client has sent it.
+   * Returns a function that names an action's object in a denial. It reveals the real name only if
+   * the client may read the object, or has sent that name itself.
    */
   Function<Action, String> names(RequestContext it) throws IOException {
     String body = it.request().body().utf8String();

@@ -11,7 +11,7 @@ import io.skep.state.Versioned;
 import java.io.IOException;
 import java.util.List;
 
-/** Reads the writes of cluster volumes; {@link VolumeNeeds} has the rules. */
+/** Determines the permissions for writes to cluster volumes; see {@link VolumeNeeds}. */
 final class VolumeRequests {
   private VolumeRequests() {}
 
@@ -34,7 +34,7 @@ final class VolumeRequests {
             .needing(
                 among, _ -> spec.name() + ", whose name or group another service or volume uses")
             .changing(AskedChanges.between(view, null, spec));
-    // With the ids of the secrets that were judged.
+    // Pass on the spec with secret IDs, so that the handler uses the authorized secrets.
     it.request().replaceBody(DockerMapper.tree(spec));
     return wanted;
   }
@@ -57,7 +57,7 @@ final class VolumeRequests {
     return it.on(it.pinObject()).describedAs(it.request().body().utf8String());
   }
 
-  /** The approval is for these words, which therefore must not change. */
+  /** Describes the request and binds its approval to the text, which therefore must not change. */
   private static RequestActions saying(RequestActions verbs, String words) {
     return verbs.describedAs(words).identifiedBy(words);
   }

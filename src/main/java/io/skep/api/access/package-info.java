@@ -1,4 +1,4 @@
-/** Decides on every request of a client: who sends it, and whether they may. */
+/** Authenticates and authorizes every API request, and holds back those that need approval. */
 @NullMarked
 package io.skep.api.access;
 

@@ -5,13 +5,9 @@ import io.skep.audit.history.EventHistory;
 import io.skep.state.LiveView;
 import java.util.function.LongSupplier;
 
-/**
- * The data that the audit endpoints read.
- *
- * @param lastIndex the index of the last committed event
- */
+/** What the audit routes read: the event history, the state, and the last committed index. */
 public record Audit(EventHistory history, LiveView view, LongSupplier lastIndex) {
-  /** Returns the same, but reads end with an ApiException once the client has left. */
+  /** Returns a copy whose reads throw an ApiException once the client has disconnected. */
   Audit readFor(ApiRequest request) {
     return new Audit(history.checkedBy(request::requireClient), view, lastIndex);
   }

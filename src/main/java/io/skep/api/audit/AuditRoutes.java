@@ -29,7 +29,11 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.function.Supplier;
 
-/** {@code GET /skep/v1/why/{kind}/{id}}, and {@link EventRoutes}. */
+/**
+ * {@code GET /skep/v1/why/{kind}/{id}}: the chain of events that led to an object's state. With the
+ * query flag {@code told}, the response is a readable explanation (a story) instead of raw events.
+ * Also registers {@link EventRoutes}.
+ */
 public final class AuditRoutes {
   private static final List<String> KINDS =
       List.of(
@@ -52,19 +56,13 @@ public final class AuditRoutes {
   private final Supplier<Optional<Audit>> audit;
   private final Executor reader;
 
-  /**
-   * Creates the routes.
-   *
-   * @param audit empty while there is no swarm
-   * @param reader runs tasks that read from disk
-   */
+  /** Creates the routes; {@code audit} supplies empty while there is no swarm. */
   public AuditRoutes(SwarmLifecycle lifecycle, Supplier<Optional<Audit>> audit, Executor reader) {
     this.gate = new Gate(lifecycle);
     this.audit = audit;
     this.reader = reader;
   }
 
-  /** Adds the routes to the table. */
   public Router.Builder addTo(Router.Builder routes) {
     new EventRoutes(gate, this::swarm, reader).addTo(routes);
     return routes.get("/skep/v1/why/{kind}/{id}", gate.viewing(this::why));
@@ -86,7 +84,7 @@ public final class AuditRoutes {
     SwarmView now = source.view().current();
     HistoryLookup lookup = new HistoryLookup(source.history(), now, sight::hasSeen);
     CauseChain causes = new CauseChain(source.history());
-    // The index of an event is not meant as the start of an id.
+    // Treat a short number as an event index, not as an ID prefix.
     boolean isIndex = kind.equals("any") && id.matches("[0-9]{1,6}");
     Optional<NamedObject> object =
         isIndex ? numbered(lookup, now, id) : lookup.find(CauseChain.kinds(kind), id);
@@ -131,7 +129,7 @@ public final class AuditRoutes {
     return object.map(it -> lookup.noting(answer, it, id, earlier -> true)).orElse(answer);
   }
 
-  /** Returns the service or node that has a number as its name. */
+  /** Returns the service or node whose name is this number, if there is one. */
   private static Optional<NamedObject> numbered(HistoryLookup lookup, SwarmView now, String name) {
     return now.serviceNamed(name).isPresent() || new DisplayNames(now).nodeNamed(name).isPresent()
         ? lookup.find(List.of(EntityKind.SERVICE, EntityKind.NODE), name)

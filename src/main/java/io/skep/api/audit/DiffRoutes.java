@@ -29,16 +29,14 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.stream.Stream;
 
-/** {@code GET /skep/v1/diff}: what differs between two moments of the swarm. */
+/** {@code GET /skep/v1/diff}: the differences in the swarm's state between two points in time. */
 public final class DiffRoutes {
   private final Gate gate;
 
-  /** Creates the routes. */
   public DiffRoutes(Gate gate) {
     this.gate = gate;
   }
 
-  /** Adds the routes to the table. */
   public Router.Builder addTo(Router.Builder routes) {
     return routes.get("/skep/v1/diff", LimitedReads.reading(gate, this::diff));
   }
@@ -99,7 +97,7 @@ public final class DiffRoutes {
     return json;
   }
 
-  /** Finds an object at either moment, as the earlier one may be given last. */
+  /** Resolves the query's service or node in either view, because it may exist in only one. */
   private static Optional<String> id(
       ApiRequest request, EntityKind kind, List<HistoryLookup> lookups) {
     return request

@@ -16,15 +16,15 @@ import java.util.function.Predicate;
 
 /** The events that the parameters {@code since} and {@code until} select; both are inclusive. */
 record EventRange(Optional<When> since, Optional<When> until) implements Predicate<LoggedEvent> {
-  /** How far the clocks of managers may be apart. */
+  /** The clock skew between managers that is allowed for. */
   private static final Duration APART = Duration.ofMinutes(1);
 
   /**
-   * Reads the parameters.
+   * Parses the parameters.
    *
    * @param last the index of the last event
-   * @throws ApiException 400 if one names no moment, or if the range begins at an event that does
-   *     not exist and is not waited for
+   * @throws ApiException 400 if a parameter is neither a time nor an index, or if {@code since} is
+   *     a future event and {@code follow} is not set
    */
   static EventRange of(ApiRequest request, long last) {
     MomentText reader = new MomentText(request.receivedAt(), ZoneOffset.UTC);
@@ -65,8 +65,8 @@ record EventRange(Optional<When> since, Optional<When> until) implements Predica
   }
 
   /**
-   * Returns the index after which to start reading; reads from disk. For a time, this is somewhat
-   * earlier, as the managers' clocks differ.
+   * Returns the index after which to start reading; reads from disk. If {@code since} is a time,
+   * starts somewhat earlier to allow for clock skew.
    */
   long start(Audit source) {
     long last = source.lastIndex().getAsLong();

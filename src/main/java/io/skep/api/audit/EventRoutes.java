@@ -27,11 +27,12 @@ import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /**
- * {@code GET /skep/v1/events}, and the same for the events of a subscription: as server-sent
- * events, or as a list of CloudEvents if the client accepts only that.
+ * {@code GET /skep/v1/events}, and the same for the events of a subscription. Responds with
+ * server-sent events, or with a CloudEvents batch if the {@code Accept} header asks for one. The
+ * query flag {@code told} adds a readable summary to each event.
  */
 final class EventRoutes {
-  /** The index of the last event that was read for the response, whether it is in there or not. */
+  /** The response header with the index of the last event scanned, whether it matched or not. */
   private static final String CURSOR = "X-Skep-Cursor";
 
   private static final int DEFAULT_LIMIT = 100;
@@ -40,12 +41,7 @@ final class EventRoutes {
   private final Supplier<Audit> swarm;
   private final Executor reader;
 
-  /**
-   * Creates the routes.
-   *
-   * @param swarm throws {@link ApiException} if this node is not a manager
-   * @param reader runs tasks that read from disk
-   */
+  /** Creates the routes; the supplier throws {@link ApiException} if this is not a manager. */
   EventRoutes(Gate gate, Supplier<Audit> swarm, Executor reader) {
     this.gate = gate;
     this.swarm = swarm;
@@ -74,7 +70,7 @@ final class EventRoutes {
                 cause,
                 part(query)),
             source.history());
-    // The filter comes first, as it remembers what each event led to.
+    // The filter must see every event first, because it tracks which events caused which.
     Predicate<LoggedEvent> wanted = filter.and(range).and(types(query));
     Optional<Long> after =
         lastSeen(request)
@@ -83,14 +79,14 @@ final class EventRoutes {
     boolean bare = !query.text("format").equals("cloudevents");
     return CompletableFuture.supplyAsync(
         () -> {
-          // What a request led to starts with the request.
+          // To find the effects of a request, scan from the start, so as not to miss the request.
           long first = after.orElseGet(() -> cause.isPresent() ? 0 : range.start(source));
           return answer(request, source, wanted, cause.isPresent() ? 0 : first, first, bare);
         },
         reader);
   }
 
-  /** Starts after what was acknowledged, unless the client says what it has. */
+  /** Resumes after {@code Last-Event-ID}, or else after the subscription's stored cursor. */
   private CompletionStage<ApiResponse> subscribed(ApiRequest request) {
     return lastSeen(request)
         .map(CompletableFuture::completedStage)
@@ -178,7 +174,7 @@ final class EventRoutes {
     return query.flag("commands") ? EventFilter.Part.COMMANDS : EventFilter.Part.ALL;
   }
 
-  /** Returns the last event that the client has. A browser that reconnects repeats its URL. */
+  /** This header overrides {@code after}, because a browser reconnects with its original URL. */
   private Optional<Long> lastSeen(ApiRequest request) {
     return request.headers().value("Last-Event-ID").map(this::after);
   }

@@ -26,27 +26,25 @@ import org.apache.pekko.util.ByteString;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Streams events of the journal as server-sent events. They are read only as fast as the client
- * takes them, so a slow client needs no extra memory. A client that reconnects continues after the
- * last id it received. In silence, and at the end, it gets the ids of events that were filtered
- * out, as messages without data, so that these need not be read again.
+ * Streams events of the journal as server-sent events, or returns them in batches. Events are read
+ * only as fast as the client consumes them, so a slow client needs no extra memory.
+ *
+ * <p>A client that reconnects resumes after the last ID that it received. When the stream is idle,
+ * and when it ends, a message without data carries the last ID scanned, so that filtered-out events
+ * are not scanned again.
  */
 final class EventStream {
   private static final int BATCH = 256;
 
-  /** How many events are read for a list at most; takes some seconds. */
+  /** The limit on events scanned for one batch; scanning this many takes a few seconds. */
   private static final long MOST_READ = 100_000;
 
-  /** A list of events ends when it takes this much memory. */
+  /** The limit on the memory that one batch takes. */
   private static final long MOST_BYTES = 16 << 20;
 
   private static final Duration SILENCE = Duration.ofSeconds(15);
 
-  /**
-   * Some of the events.
-   *
-   * @param last the index of the last event that was read, whether it is in the text or not
-   */
+  /** Encoded events; {@code last} is the index of the last event scanned, matching or not. */
   private record Piece(long last, ByteString text) {}
 
   private final Audit audit;
@@ -54,9 +52,7 @@ final class EventStream {
   private final EventSight sight;
   private final Executor reader;
 
-  /**
-   * The swarm's state before the next event, used to show names instead of ids; null if not needed.
-   */
+  /** The swarm's state before the next event, to resolve IDs to names; null without summaries. */
   private @Nullable SwarmView told;
 
   private Masking masking = Masking.ON;
@@ -69,24 +65,24 @@ final class EventStream {
     this.reader = reader;
   }
 
-  /** Adds a description with names to each event; reads from disk. */
+  /** Adds a readable summary to each event after the given index; reads from disk. */
   EventStream telling(long after, Masking credentials) {
     masking = credentials;
     told = audit.history().before(audit.view(), after + 1);
     return this;
   }
 
-  /** Puts each event into this envelope. */
+  /** Wraps each event as a CloudEvent. */
   EventStream in(CloudEvents cloudEvents) {
     envelope = cloudEvents;
     return this;
   }
 
   /**
-   * Returns the events after an index.
+   * Returns the events with an index greater than {@code after}.
    *
-   * @param start the index after which to begin to read, for filters that need earlier events
-   * @param follow whether to go on with new events; else the stream ends with the log
+   * @param start the index after which to begin scanning, for filters that need earlier events
+   * @param follow whether to wait for new events; otherwise the stream ends with the log
    */
   Source<ByteString, NotUsed> from(long start, long after, boolean follow) {
     long end = follow ? Long.MAX_VALUE : audit.lastIndex().getAsLong();
@@ -104,18 +100,12 @@ final class EventStream {
         : events;
   }
 
-  /**
-   * Some of the events.
-   *
-   * @param last the index of the last event that was read, whether it is in the list or not
-   */
+  /** A page of events; {@code last} is the index of the last event scanned, matching or not. */
   record Batch(ArrayNode events, long last) {}
 
   /**
-   * Returns the next events as a list; reads from disk. The list may be empty although there are
-   * more, if these are far away.
-   *
-   * @param limit how many at most
+   * Returns up to {@code limit} events; reads from disk. The batch may be empty although more
+   * events match, if the scan limit is reached first.
    */
   Batch batch(long start, long after, int limit) {
     ArrayNode batch = JsonNodeFactory.instance.arrayNode();
@@ -175,7 +165,7 @@ final class EventStream {
             reader);
   }
 
-  /** A message without data. */
+  /** Returns a message with an ID and no data. */
   private static String id(long index) {
     return "id: " + index + "\n\n";
   }

@@ -15,24 +15,22 @@ import org.apache.pekko.stream.javadsl.Source;
 import org.apache.pekko.util.ByteString;
 
 /**
- * Responses with a list that is read from the history. A long one is read and encoded as fast as
- * the client takes it, so it needs the memory of a few elements only.
+ * Builds JSON responses with a list that is read lazily from the event history. A large list is
+ * streamed at the client's pace, so that it need not fit in memory.
  *
  * @param reader runs tasks that read from disk
  */
 public record HistoryLists(Executor reader) {
   private static final Optional<String> JSON = Optional.of("application/json");
   private static final ByteString COMMA = ByteString.fromString(",");
-
-  /** Lists of more bytes are streamed. */
   private static final long LARGE = 8 << 20;
 
-  /** A response with an array; reads from disk. */
+  /** Returns a response with a JSON array; reads from disk. */
   ApiResponse array(Iterator<? extends JsonNode> elements) {
     return answer(ByteString.fromString("["), elements, ByteString.fromString("]\n"));
   }
 
-  /** A response with an object, to which the array is added as its last field; reads from disk. */
+  /** Returns a response with the object, and the array as its last field; reads from disk. */
   public ApiResponse within(
       ObjectNode object, String field, Iterator<? extends JsonNode> elements) {
     ByteString end = ByteString.fromString("]}\n");

@@ -51,17 +51,11 @@ public final class HistoryRoutes {
   private final Gate gate;
   private final Executor reader;
 
-  /**
-   * Creates the routes.
-   *
-   * @param reader runs tasks that read from disk
-   */
   public HistoryRoutes(Gate gate, Executor reader) {
     this.gate = gate;
     this.reader = reader;
   }
 
-  /** Adds the routes to the table. */
   public Router.Builder addTo(Router.Builder routes) {
     return routes.get("/skep/v1/history/{kind}/{id}", LimitedReads.reading(gate, this::history));
   }
@@ -107,7 +101,10 @@ public final class HistoryRoutes {
         : lookup.noting(answer, object, asked, each -> sight.hasSeen(each.persistenceId()));
   }
 
-  /** The history of an object that has gone to another team ends there. */
+  /**
+   * Returns the sequence number of the last event that the client may see. For an object whose
+   * labels moved it out of the client's rights, the visible history ends at that change.
+   */
   private static long lastSeen(EntityEvents events, EventSight sight) {
     return events
         .backFrom(
@@ -119,7 +116,7 @@ public final class HistoryRoutes {
         .orElse(0L);
   }
 
-  /** Describes events in their order, each with the view before it. */
+  /** Summarizes events in order, each against the swarm's state just before it. */
   private static final class Summaries {
     private final LiveView live;
     private final SwarmHistory history;

@@ -26,10 +26,11 @@ import org.apache.pekko.stream.javadsl.Source;
 import org.apache.pekko.util.ByteString;
 
 /**
- * {@code /skep/v1/proof/...}, a log as in C2SP {@code tlog-tiles}, and {@code GET /skep/v1/export}.
+ * {@code /skep/v1/proof/...}, the event log as a Merkle tree in the C2SP {@code tlog-tiles} format,
+ * and {@code GET /skep/v1/export}.
  *
- * <p>They have all that was acknowledged before the request. Without a leader they have what this
- * manager has, as an export is needed most when the swarm is broken.
+ * <p>Responses include all events acknowledged before the request. Without a leader they include
+ * the events that this manager has, because an export is needed most when the swarm is broken.
  */
 public final class ProofRoutes {
   private static final String PREFIX = "/skep/v1/proof/";
@@ -39,12 +40,7 @@ public final class ProofRoutes {
   private final Supplier<Optional<EventTree>> tree;
   private final Executor reader;
 
-  /**
-   * Creates the routes.
-   *
-   * @param tree empty while this node is not a manager
-   * @param reader runs tasks that read from disk
-   */
+  /** Creates the routes; {@code tree} supplies empty while this node is not a manager. */
   public ProofRoutes(
       SwarmLifecycle lifecycle, Supplier<Optional<EventTree>> tree, Executor reader) {
     this.gate = new Gate(lifecycle);
@@ -52,7 +48,6 @@ public final class ProofRoutes {
     this.reader = reader;
   }
 
-  /** Adds the routes to the table. */
   public Router.Builder addTo(Router.Builder routes) {
     return routes
         .get(PREFIX + "key", request -> read(() -> text(tree().key() + "\n")))

@@ -10,16 +10,14 @@ import io.skep.state.Horizon;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
-/** {@code GET /skep/v1/retention}: from which event on the history is complete. */
+/** {@code GET /skep/v1/retention}: the horizon, the point from which the history is complete. */
 public final class RetentionRoutes {
   private final Gate gate;
 
-  /** Creates the routes. */
   public RetentionRoutes(Gate gate) {
     this.gate = gate;
   }
 
-  /** Adds the routes to the table. */
   public Router.Builder addTo(Router.Builder routes) {
     return routes.get("/skep/v1/retention", gate.reading(this::show));
   }

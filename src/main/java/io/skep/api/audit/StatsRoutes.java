@@ -37,19 +37,19 @@ import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** {@code GET /skep/v1/stats}: how well services ran, by week. */
+/** {@code GET /skep/v1/stats}: availability, restarts and updates of services, by week. */
 public final class StatsRoutes {
-  /** By default the present week and the three before it. */
+  /** Rounded out to whole weeks, this covers the current week and the three before it. */
   private static final Duration DEFAULT = Duration.ofDays(21);
 
-  /** A client's "now" may be this far ahead of the manager's. */
+  /** How far a client's clock may be ahead of this manager's. */
   private static final Duration AHEAD = Duration.ofSeconds(5);
 
   private static final int WAITING = 16;
 
   /**
-   * One question at a time, on a thread of the operating system: reading a long log takes a while,
-   * and virtual threads that compute without a pause keep all others waiting.
+   * Runs one query at a time on a platform thread: scanning a long log is CPU-bound, and a virtual
+   * thread that never blocks would starve the others.
    */
   private static final ExecutorService READER =
       new ThreadPoolExecutor(
@@ -63,17 +63,12 @@ public final class StatsRoutes {
   private final Gate gate;
   private final Supplier<Optional<Audit>> audit;
 
-  /**
-   * Creates the routes.
-   *
-   * @param audit empty while there is no swarm
-   */
+  /** Creates the routes; {@code audit} supplies empty while there is no swarm. */
   public StatsRoutes(SwarmLifecycle lifecycle, Supplier<Optional<Audit>> audit) {
     this.gate = new Gate(lifecycle);
     this.audit = audit;
   }
 
-  /** Adds the routes to the table. */
   public Router.Builder addTo(Router.Builder routes) {
     return routes.get("/skep/v1/stats", gate.viewing(this::stats));
   }
@@ -82,7 +77,7 @@ public final class StatsRoutes {
     Audit source = audit.get().orElseThrow(gate::noManager);
     EventRange range = EventRange.of(request, source.lastIndex().getAsLong());
     EventSight sight = Sights.of(request, gate.manager());
-    request.requireClient(); // From here on the connection is watched.
+    request.requireClient(); // Starts watching for a disconnect.
     try {
       return CompletableFuture.supplyAsync(
           () -> {
@@ -118,7 +113,7 @@ public final class StatsRoutes {
     return Period.of(since.isAfter(until) ? until : since, until, now);
   }
 
-  /** Returns the time of a moment; empty for an event that does not exist yet. */
+  /** Converts a time or an event index to an instant; empty if the event does not exist yet. */
   private static Optional<Instant> time(Audit source, When when, Function<When.Time, Instant> end) {
     return switch (when) {
       case When.Time time -> Optional.of(end.apply(time));
@@ -127,7 +122,7 @@ public final class StatsRoutes {
     };
   }
 
-  /** Returns the id for a part of one. A name stays, as it counts for all who have had it. */
+  /** Expands an ID prefix. A name stays, because it selects every service that has had it. */
   private static String service(Audit source, EventSight sight, String asked) {
     return new HistoryLookup(source.history(), source.view().current(), sight::hasSeen)
         .find(List.of(EntityKind.SERVICE), asked)

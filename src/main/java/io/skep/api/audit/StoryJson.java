@@ -15,7 +15,7 @@ import io.skep.diagnosis.why.Story;
 import io.skep.model.DeploymentId;
 import java.util.Optional;
 
-/** Stories as clients get them. */
+/** Renders a story, the readable explanation that {@code skep why} shows, as JSON. */
 final class StoryJson {
   private StoryJson() {}
 

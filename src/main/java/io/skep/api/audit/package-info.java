@@ -1,4 +1,4 @@
-/** Routes that read the log: events, causes, differences, statistics and proofs. */
+/** Routes that read the event log: events, causes, diffs, statistics and Merkle proofs. */
 @NullMarked
 package io.skep.api.audit;
 

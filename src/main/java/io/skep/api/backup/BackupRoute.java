@@ -25,11 +25,12 @@ import org.apache.pekko.stream.javadsl.StreamConverters;
 import org.jspecify.annotations.Nullable;
 
 /**
- * {@code POST /skep/v1/backup}: a backup with all that was acknowledged before the request. If no
- * leader confirms that, the request is refused, unless it accepts what this manager has.
+ * {@code POST /skep/v1/backup}: streams an age-encrypted backup with all changes acknowledged
+ * before the request. If no leader confirms that this manager is up to date, the request fails,
+ * unless it allows stale data.
  */
 public final class BackupRoute {
-  /** The journal may delete a file while it is read. */
+  /** A backup is retried, because the journal may delete a file while it is being copied. */
   private static final int ATTEMPTS = 3;
 
   private static final String STALE = "X-Skep-Stale";
@@ -40,12 +41,7 @@ public final class BackupRoute {
   private final Gate gate;
   private final Executor reader;
 
-  /**
-   * Creates the routes.
-   *
-   * @param saved is called when a client reports that it has stored a backup
-   * @param reader must allow blocking
-   */
+  /** Creates the route; the callback runs when a client reports that it has stored a backup. */
   public BackupRoute(
       SwarmLifecycle host,
       Supplier<Optional<LiveBackup>> backups,
@@ -58,7 +54,6 @@ public final class BackupRoute {
     this.reader = reader;
   }
 
-  /** Adds the route to the table. */
   public void addTo(Router.Builder routes) {
     routes.post(
         "/skep/v1/backup",
@@ -69,10 +64,15 @@ public final class BackupRoute {
         _ -> CompletableFuture.runAsync(saved, reader).thenApply(_ -> ApiResponse.empty(204)));
   }
 
-  /** Catching up is tried even if stale data is allowed, since it usually succeeds. */
+  /**
+   * Responds with a backup. Catching up with the leader is tried even if stale data is allowed,
+   * because it usually succeeds.
+   *
+   * @param behind why catching up failed; null if it succeeded
+   */
   private ApiResponse answer(ApiRequest request, @Nullable Throwable behind) {
     List<RecipientStanzaWriter> recipients = recipients(request);
-    request.requireClient(); // From here on the connection is watched.
+    request.requireClient(); // Starts watching for a disconnect.
     if (behind == null) {
       return written(request, recipients);
     }
@@ -94,7 +94,7 @@ public final class BackupRoute {
       try {
         recipients.add(X25519RecipientStanzaWriterFactory.newRecipientStanzaWriter(each.asText()));
       } catch (GeneralSecurityException | IllegalArgumentException e) {
-        // The value is not repeated, as it may be the secret key.
+        // The message omits the value, because it may be a private key sent by mistake.
         throw new ApiException(
             400,
             "recipient "

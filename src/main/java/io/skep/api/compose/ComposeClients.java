@@ -17,17 +17,17 @@ import java.util.Optional;
 import java.util.function.Supplier;
 
 /**
- * Answers the requests of Docker Compose that concern a stack. A project with the name of a stack
- * is that stack. Blocks.
+ * Intercepts the requests of Docker Compose that concern a stack. A Compose project with the name
+ * of a stack is treated as that stack. Methods block.
  */
 public record ComposeClients(NodeEngines engines, EngineProxy engine) {
-  /** How the {@code User-Agent} begins since Compose 2, as a plugin and on its own. */
+  /** The {@code User-Agent} prefix of Compose 2 and later, as a plugin or standalone. */
   private static final String AGENT = "compose/";
 
-  /** Compose 1 reads its labels from each container's description, so it is shown no tasks. */
+  /** Compose 1's prefix. It is shown no tasks, because it reads labels by inspecting containers. */
   private static final String FIRST_AGENT = "docker-compose/";
 
-  /** Whether the client is a Compose that is shown stacks, under the swarm's defaults. */
+  /** Whether the client is Compose 2 or later, and the swarm's defaults show it stacks. */
   static boolean isShownStacks(Headers headers, int defaults) {
     return isFrom(AGENT, headers, defaults);
   }
@@ -37,11 +37,7 @@ public record ComposeClients(NodeEngines engines, EngineProxy engine) {
         && Default.COMPOSE_COMMANDS.isIn(defaults);
   }
 
-  /**
-   * Returns the answer to a request that was let in; empty to pass the request on.
-   *
-   * @param sent its target before access control has narrowed it
-   */
+  /** Returns the response to an authorized request; empty to pass the request on. */
   public Optional<ApiResponse> answer(
       IncomingRequest request, RequestTarget sent, LiveView live, Supplier<Rights> rights)
       throws IOException {

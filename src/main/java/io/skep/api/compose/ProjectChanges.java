@@ -27,8 +27,8 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Refuses a request of Compose that would change a stack. Only the container of {@code docker
- * compose run} is Compose's to create, stop and remove. Blocks.
+ * Rejects requests of Docker Compose that would change a stack. Compose may only create, stop and
+ * remove the one-off container of {@code docker compose run}. Methods block.
  */
 record ProjectChanges(
     EngineProxy engine,
@@ -36,10 +36,10 @@ record ProjectChanges(
     Rights rights,
     IncomingRequest request,
     boolean isCompose1) {
-  /** Compose passes over a 409 for a volume or an image, and exits with 0. */
+  /** Not 409, because Compose ignores a 409 for a volume or an image, and exits with 0. */
   private static final int REFUSED = 403;
 
-  /** Returns the refusal; empty to pass the request on. */
+  /** Returns the error response; empty to pass the request on. */
   Optional<ApiResponse> refusal() throws IOException {
     List<String> path = request.target().segments();
     String method = request.head().method();
@@ -60,20 +60,21 @@ record ProjectChanges(
       case "POST /containers/create" -> ofNewContainer(request.json());
       case "POST /networks/create" -> refuse(ComposeChange.CREATE, project(request.json()));
       case "POST /volumes/create" -> {
-        // A one-off container may have volumes of its own.
+        // Only the stack's volumes are refused, because a one-off container may have its own.
         String name = request.json().path("Name").asText();
         yield refuse(
             ComposeChange.CREATE_VOLUME,
             project(request.json()).filter(_ -> stacks.mounting(name).isPresent()));
       }
-      // Only down asks for these, which may be all that it does to a stack without containers.
+      // Only "compose down" sends this query, and for a stack without containers it may send no
+      // write that could be refused.
       case "GET /networks" ->
           refuse(
               ComposeChange.REMOVE,
               filter()
                   .value(ComposeLabels.NETWORK)
                   .flatMap(_ -> filter().value(ComposeLabels.PROJECT)));
-      // Later versions get a ProjectList.
+      // Only Compose 1 gets here; ProjectList answers later versions.
       case "GET /containers/json" ->
           refuse(ComposeChange.LIST_BY_COMPOSE_1, filter().value(ComposeLabels.PROJECT));
       case "GET /images/json" ->
@@ -110,7 +111,7 @@ record ProjectChanges(
     };
   }
 
-  /** Returns the project whose old bridge has the name of a network of the swarm. */
+  /** Returns the Compose project of a local network that has the same name as a swarm network. */
   private Optional<String> ofReplacedBridge(String name) {
     return Optional.ofNullable(
             new LocalContainers(engine)
@@ -122,7 +123,7 @@ record ProjectChanges(
                     .anyMatch(it -> it.value().name().equals(name)));
   }
 
-  /** Returns the project or the stack that has created a network or volume of this host. */
+  /** Returns the project or stack that created a network or volume on this host. */
   private Optional<String> owner(String kind, String name) {
     Map<String, String> labels =
         new LocalContainers(engine).labelsAt("/" + kind + "/" + UrlText.encode(name));

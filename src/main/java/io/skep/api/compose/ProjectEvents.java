@@ -25,15 +25,16 @@ import org.apache.pekko.stream.javadsl.Source;
 import org.apache.pekko.util.ByteString;
 
 /**
- * The events by which {@code docker compose logs --follow} goes on with a container that starts
- * later. They come from the swarm, as the engine knows only the containers of its own node.
+ * Synthesizes the container start and die events that {@code docker compose logs --follow} needs to
+ * follow new containers of a stack. They are derived from the swarm's state, because the engine
+ * knows only the containers of its own node.
  */
 record ProjectEvents(LiveView live, Rights rights) {
   private static final Duration POLL_INTERVAL = Duration.ofMillis(500);
 
   /**
-   * Returns the stream; empty unless it is for a stack. {@code docker compose events} does not
-   * filter by type, and gets the engine's events.
+   * Returns the event stream; empty unless the request filters for a stack's container events.
+   * {@code docker compose events} does not filter by type, and so gets the engine's events.
    */
   Optional<ApiResponse> answer(RequestTarget target) {
     Map<String, List<String>> filters =
@@ -49,7 +50,7 @@ record ProjectEvents(LiveView live, Rights rights) {
     FollowedSlots slots =
         new FollowedSlots(
             stack, it -> rights.allow(new Action(Verb.READ, Kind.SERVICE, it.spec().labels())));
-    // Compose reads the containers that it has listed without an event.
+    // Discard the initial changes, because Compose has already listed the existing containers.
     var _ = slots.changes(live.current(), Instant.now());
     return Source.tick(POLL_INTERVAL, POLL_INTERVAL, live)
         .takeWhile(_ -> !live.hasEnded())

@@ -44,8 +44,9 @@ import java.util.stream.Gatherers;
 import org.apache.pekko.util.ByteString;
 
 /**
- * The list of containers as Compose gets it: the current container of each slot of a stack, from
- * all nodes that are up, in place of the containers that the stack has taken over. Blocks.
+ * Answers Docker Compose's {@code GET /containers/json} for a stack. Lists the current container of
+ * each slot, from all nodes that are up, and hides the stopped Compose containers that the stack
+ * has replaced. Methods block.
  */
 record ProjectList(NodeEngines engines, EngineProxy engine, ComposeStacks stacks, Rights rights) {
   private static final int MAX_NODES_AT_ONCE = 16;
@@ -78,7 +79,7 @@ record ProjectList(NodeEngines engines, EngineProxy engine, ComposeStacks stacks
         asked.stream()
             .filter(each -> view.node(each.node()).filter(it -> !it.value().isDown()).isPresent())
             .toList();
-    // An empty list would pass for a project without containers, or without output.
+    // Fail, because an empty list would look like a project without containers or logs.
     if (inReach.isEmpty() && !asked.isEmpty() && labels.value(ComposeLabels.PROJECT).isPresent()) {
       throw new ApiException(
           502, "the node of %s is down".formatted(stacks.shownName(asked.getFirst().task())));
@@ -110,7 +111,7 @@ record ProjectList(NodeEngines engines, EngineProxy engine, ComposeStacks stacks
         .toList();
   }
 
-  /** Asks the node's engine, as only that knows the health and the uptime of a container. */
+  /** Queries the node's engine, because only the engine knows a container's health and uptime. */
   private List<JsonNode> tasksOn(NodeId node, List<TaskContainer> tasks, boolean alsoStopped) {
     String filters = Filters.encode(Map.of("id", tasks.stream().map(TaskContainer::id).toList()));
     List<JsonNode> listed =
@@ -143,7 +144,7 @@ record ProjectList(NodeEngines engines, EngineProxy engine, ComposeStacks stacks
     return entry;
   }
 
-  /** The engine knows nothing of the routing mesh, and lists such a port as only exposed. */
+  /** Adds a routing-mesh port, which the engine lists as only exposed, as a published port. */
   private static void publish(ArrayNode ports, PortConfig port, PublishScope scope) {
     String protocol = Objects.requireNonNullElse(port.protocol(), "tcp");
     ports.removeIf(

@@ -11,8 +11,8 @@ import io.skep.model.spec.ServiceSpec;
 import java.util.List;
 
 /**
- * Shows Compose the networks of a stack with its own labels. Without them, Compose 2 refuses to run
- * a one-off container, and Compose 5 warns.
+ * Adds Compose's labels to a stack's networks in responses to Docker Compose. Without the labels,
+ * Compose 2 refuses to run a one-off container, and Compose 5 warns.
  */
 public record ProjectNetworks(SwarmLifecycle lifecycle) {
   /** Wraps the handler of a route for networks. */

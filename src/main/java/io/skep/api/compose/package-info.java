@@ -1,4 +1,4 @@
-/** Shows stacks to Docker Compose as its projects, and keeps it from changing them. */
+/** Presents stacks to Docker Compose as projects, and stops Compose from changing them. */
 @NullMarked
 package io.skep.api.compose;
 

@@ -35,17 +35,17 @@ import org.apache.pekko.http.javadsl.model.HttpResponse;
 public final class AddressChangeRoute {
   public static final String ADDRESS = "/control/v1/address";
 
-  /** Answers as {@link #ADDRESS} would, and changes nothing. */
+  /** A dry run of {@link #ADDRESS}: fails in the same cases, but changes nothing. */
   public static final String CHECK = "/control/v1/address/check";
 
-  /** The status when another host is this node. */
+  /** The status if another live host has this node's identity, as a cloned machine does. */
   public static final int DUPLICATE = 409;
 
-  /** The status when another host has the node's session, and may be dead. */
+  /** The status if another host holds the node's session, but is not known to be alive. */
   public static final int UNDECIDED = 423;
 
   /**
-   * A node's addresses.
+   * The request: a node's new addresses.
    *
    * @param address without a port
    * @param raft host and port of its Raft server; only used for managers
@@ -56,7 +56,7 @@ public final class AddressChangeRoute {
       return new Moved(state.advertiseAddress(), state.raft(), state.advertised());
     }
 
-    /** Throws a {@link ControlException} unless these are addresses. */
+    /** Throws a {@link ControlException} unless all addresses are well-formed. */
     Moved checked() {
       try {
         InetAddress.ofLiteral(String.valueOf(address));
@@ -75,7 +75,7 @@ public final class AddressChangeRoute {
   /** The response to {@link #CHECK}: whether the swarm has these addresses already. */
   public record Checked(boolean recorded) {}
 
-  /** Tells whether the host that calls from an IP address may act as a node. */
+  /** Decides whether the host that calls from an IP address may act as a node. */
   public interface Hosts {
     CompletionStage<SessionHolders.Outcome> judge(NodeId node, String from);
   }
@@ -127,7 +127,7 @@ public final class AddressChangeRoute {
         .thenApply(done -> ControlJson.ok(new Noted(true)));
   }
 
-  /** The addresses in a request, unless it comes from a copy of a node that is alive. */
+  /** Returns the request's addresses; fails if another host may still be running as the node. */
   private CompletionStage<Moved> permitted(ControlRequest request) {
     if (!system.leads() || !system.managers().hasQuorum()) {
       throw new ControlException(ForwardedRequest.NOT_HERE, "this manager does not lead");
@@ -148,7 +148,7 @@ public final class AddressChangeRoute {
                             }));
   }
 
-  /** The leader has no session with itself, but knows its own address. */
+  /** Checks the caller; for the leader's own node ID by address, because it has no session. */
   private CompletionStage<SessionHolders.Outcome> judge(NodeId id, Moved moved, String from) {
     if (id.equals(self.nodeId())) {
       return CompletableFuture.completedStage(

@@ -34,18 +34,18 @@ import java.util.concurrent.CompletionStage;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
 import org.jspecify.annotations.Nullable;
 
-/** The routes by which nodes connect containers that belong to no task to networks of the swarm. */
+/** The routes by which nodes connect standalone (non-task) containers to swarm networks. */
 public final class ContainerAttachmentRoute {
   public static final String ATTACH = "/control/v1/attach";
   public static final String DETACH = "/control/v1/detach";
   public static final String OBSERVE = "/control/v1/observe";
 
   /**
-   * A container to connect.
+   * A request to connect a container.
    *
-   * @param container its id, or the key that its node has given it before it had one
-   * @param network the name or id
-   * @param address the one that its user wants; null for any
+   * @param container its ID, or a key that its node assigned before the container had an ID
+   * @param network the name or ID
+   * @param address the IP address that the user requested; null for any
    */
   public record Attach(
       String container,
@@ -54,21 +54,18 @@ public final class ContainerAttachmentRoute {
       List<String> aliases,
       @Nullable String address) {}
 
-  /** A container to disconnect; the network is given by its id. */
+  /** A request to disconnect a container; {@code network} is an ID. */
   public record Detach(String container, String network) {}
 
-  /** What a node has seen of a connected container; the network is given by its id. */
+  /** A node's report on a connected container; {@code network} is an ID. */
   public record Observe(String container, String network, ObservedContainer observed) {
-    /** Refuses a request that says nothing. */
     public Observe {
       Objects.requireNonNull(observed, "observed");
     }
   }
 
-  /** The response to {@link Observe}. */
   public record Observed(boolean done) {}
 
-  /** The response to {@link Detach}. */
   public record Detached(boolean done) {}
 
   private final LocalManager system;
@@ -109,7 +106,7 @@ public final class ContainerAttachmentRoute {
         .thenApply(done -> ControlJson.ok(attached(id, endpoint.container())));
   }
 
-  /** The key of a container in its network, so that a node changes none of other nodes. */
+  /** Prefixes the node's ID, so that a node cannot change the containers of other nodes. */
   private static String key(NodeId node, String container) {
     return node.value() + "." + container;
   }

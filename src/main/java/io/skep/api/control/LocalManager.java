@@ -4,7 +4,7 @@ import io.skep.command.Commands;
 import io.skep.raft.Managers;
 import io.skep.state.LiveView;
 
-/** What the routes of the control port need from the manager that serves them. */
+/** The parts of this manager that the routes of the node-to-node control port need. */
 public interface LocalManager {
   LiveView view();
 

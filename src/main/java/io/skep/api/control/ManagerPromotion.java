@@ -40,11 +40,11 @@ public final class ManagerPromotion {
   public static final int NOT_REACHED = 424;
 
   /**
-   * Sent by a new manager when its journal is ready to join the group.
+   * Sent by a new manager when its journal is ready to join the Raft group.
    *
    * @param raft host and port of its Raft server
    * @param control host and port of its control port
-   * @param format the newest one that it can read; 0 if it does not tell
+   * @param format the newest storage format that it can read; 0 if unknown
    */
   public record Ready(String raft, String control, int format) {}
 
@@ -66,7 +66,6 @@ public final class ManagerPromotion {
     this.ids = ids;
   }
 
-  /** The routes, which only managers can use. */
   public ControlRoutes routes() {
     return ControlRoutes.none()
         .with("GET", KEYS, Access.MANAGER, this::keys)
@@ -74,8 +73,8 @@ public final class ManagerPromotion {
   }
 
   /**
-   * Sends the shared keys. Only a leader with a majority does this: another manager may not know
-   * yet that the requesting node was demoted or removed.
+   * Sends the shared keys. Only a leader with a quorum does so, because another manager may not
+   * know yet that the requesting node was demoted or removed.
    */
   private CompletionStage<HttpResponse> keys(ControlRequest request) {
     request.discard();
@@ -108,10 +107,7 @@ public final class ManagerPromotion {
         .isPresent();
   }
 
-  /**
-   * Turns a failure into an error response, so that the new manager can report why it was not
-   * added.
-   */
+  /** Rethrows a membership failure as an error response, which the new manager reports. */
   private static Void refuse(Throwable failure) {
     Throwable why = Failures.unwrap(failure);
     if (why instanceof MembershipException refused) {

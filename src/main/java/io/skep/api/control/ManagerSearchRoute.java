@@ -16,14 +16,13 @@ public record ManagerSearchRoute(SwarmState self, ManagerHints hints) {
   public static final String SEARCH = "/control/v1/address/search";
 
   /**
-   * The answer of a manager.
+   * The response: the addresses of the responding manager.
    *
    * @param raft host and port of its Raft server
    * @param control host and port of its control port
-   * @param others the control addresses that other managers have told it
+   * @param others the control addresses that other managers have announced to it
    */
   public record Found(String node, String raft, String control, List<String> others) {
-    /** Copies the list. */
     public Found {
       others = List.copyOf(others);
     }

@@ -19,20 +19,19 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
 
-/** The route by which a node with a full disk asks the leader which of its images must stay. */
+/** The route by which a node with a full disk asks the leader which images it must keep. */
 public final class NeededImagesRoute {
   public static final String PATH = "/control/v1/needed-images";
 
-  /** The status while removals could not be recorded, and that of an older manager. */
+  /** The status until an upgrade enables image cleanup; older managers also respond with 404. */
   public static final int HELD = 404;
 
-  /** The most images in one question. */
   public static final int MOST_IMAGES = 200;
 
-  /** Images of the sender, and how many distinct ones of each service it keeps. */
+  /** The node's images, and how many distinct images to keep for each service. */
   public record Question(List<LocalImage> images, int keep) {}
 
-  /** The ids of those that must stay. */
+  /** The IDs of the images that the node must keep. */
   public record Needed(List<String> ids) {}
 
   private final LiveView view;
@@ -40,7 +39,6 @@ public final class NeededImagesRoute {
   private final NeededImages needed;
   private final Executor readers;
 
-  /** Creates the route; the executor must allow blocking. */
   public NeededImagesRoute(LiveView view, SwarmJournal journal, Executor readers) {
     this.view = view;
     this.journal = journal;
@@ -57,7 +55,7 @@ public final class NeededImagesRoute {
             request -> request.json(Question.class).thenCompose(this::whenCurrent));
   }
 
-  /** A majority confirms the leadership first, as a deposed leader misses the newest services. */
+  /** Confirms leadership with a quorum first, because a deposed leader may miss new services. */
   private CompletionStage<HttpResponse> whenCurrent(Question question) {
     if (question.images().size() > MOST_IMAGES
         || question.keep() < 1

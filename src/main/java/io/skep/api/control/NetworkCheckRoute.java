@@ -11,11 +11,10 @@ import io.skep.transport.ControlRoutes;
 import java.util.concurrent.CompletionStage;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
 
-/** The route by which a new node has its ways to all others checked. */
+/** The route by which a new node asks the leader to check its connectivity to all other nodes. */
 public final class NetworkCheckRoute {
   public static final String PATH = "/control/v1/network-check";
 
-  /** The node is not ready yet, or this manager does not lead. */
   private static final int NOT_NOW = 503;
 
   private final LocalManager system;

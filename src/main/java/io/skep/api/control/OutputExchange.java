@@ -12,17 +12,13 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 
-/** Lets the leader compare and merge its copy of the last output with those of other managers. */
+/** Lets the leader synchronize the stored output of failed tasks with the other managers. */
 public record OutputExchange(ControlClient client) implements OtherManagers {
   private static final String PATH = "/control/v1/output";
 
   private record Digests(Map<String, String> services) {}
 
-  /**
-   * The routes of a manager with this copy.
-   *
-   * @param disk runs what blocks
-   */
+  /** Returns the routes that serve this manager's store; the executor must allow blocking. */
   public static ControlRoutes routes(OutputStore store, Executor disk) {
     return ControlRoutes.none()
         .with(

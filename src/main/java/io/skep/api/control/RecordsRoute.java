@@ -16,17 +16,17 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
 
-/** The route by which nodes hand the records of their clients' requests to the leader. */
+/** The route by which nodes send the audit records of their API requests to the leader. */
 public final class RecordsRoute {
   public static final String PATH = "/control/v1/records";
 
-  /** The status while the swarm's format has no events for them, and that of an older manager. */
+  /** The status until an upgrade enables these records; older managers also respond with 404. */
   public static final int HELD = 404;
 
-  /** Records of the sender, the oldest first. */
+  /** The sender's records, oldest first. */
   public record Records(List<RequestRecord> records) {}
 
-  /** The response to {@link Records}, once they are in the log. */
+  /** The response: the number of records that were committed to the event log. */
   public record Written(int records) {}
 
   private final LocalManager system;

@@ -13,7 +13,7 @@ import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
 import org.apache.pekko.http.javadsl.model.StatusCodes;
 
-/** The routes of the control port for the agents of other nodes. */
+/** The control port's routes on which agents open sessions and upload container logs. */
 public final class SessionRoutes {
   private final ActorSystem<?> system;
   private final ActorRef<SessionServer.Message> gate;
@@ -26,7 +26,6 @@ public final class SessionRoutes {
     this.logs = logs;
   }
 
-  /** Creates the routes of a manager. */
   public static ControlRoutes of(
       ActorSystem<?> system, ActorRef<SessionServer.Message> gate, LogBroker logs) {
     SessionRoutes routes = new SessionRoutes(system, gate, logs);

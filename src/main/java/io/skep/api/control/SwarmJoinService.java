@@ -46,7 +46,7 @@ import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Admits machines to the swarm and certifies its nodes. */
+/** Admits new nodes to the swarm, and issues and renews node certificates. */
 public final class SwarmJoinService implements JoinService {
   private static final Logger LOG = LoggerFactory.getLogger(SwarmJoinService.class);
 
@@ -57,12 +57,7 @@ public final class SwarmJoinService implements JoinService {
   private final InstantSource clock;
   private final IdSource ids;
 
-  /**
-   * Creates the service.
-   *
-   * @param leader the control address of the leader, if it is another manager
-   * @param whole whether this manager's view is up to date
-   */
+  /** Creates the service; {@code leader} supplies the leader's address if another node leads. */
   public SwarmJoinService(
       LocalManager system,
       Supplier<Optional<InetSocketAddress>> leader,
@@ -101,7 +96,6 @@ public final class SwarmJoinService implements JoinService {
     return managers(system.view());
   }
 
-  /** The managers in a view. */
   public static List<ManagerAddress> managers(LiveView view) {
     return view.managers().entrySet().stream()
         .map(
@@ -111,7 +105,7 @@ public final class SwarmJoinService implements JoinService {
         .toList();
   }
 
-  /** The managers in a view, in the form for {@code docker info}. */
+  /** Returns the managers as {@code docker info} lists them. */
   public static List<LocalNodeStatus.Manager> named(LiveView view) {
     return managers(view).stream()
         .map(each -> new LocalNodeStatus.Manager(each.node(), each.address()))
@@ -156,10 +150,7 @@ public final class SwarmJoinService implements JoinService {
             () -> JoinService.unknownNode(new Identity(cluster.id(), node, NodeRole.WORKER)));
   }
 
-  /**
-   * The role for the node's certificate. A demoted manager remains a manager until it has left the
-   * Raft group.
-   */
+  /** Returns the certificate's role. A demoted manager keeps its role until it leaves Raft. */
   private static NodeRole role(Node node) {
     return node.managerStatus() != null
         ? NodeRole.MANAGER
@@ -216,7 +207,7 @@ public final class SwarmJoinService implements JoinService {
                   role.toString(),
                   chain,
                   root(),
-                  // The node calls them in this order.
+                  // The leader comes first, because the node tries the managers in this order.
                   managers().stream()
                       .sorted(Comparator.comparing(each -> !each.leader()))
                       .map(ManagerAddress::address)
@@ -243,7 +234,7 @@ public final class SwarmJoinService implements JoinService {
         .thenApply(chain -> new RenewalResponse(role.toString(), chain, root()));
   }
 
-  /** Certifies this manager's own new key without the leader, if its view has it as a manager. */
+  /** Renews this manager's own certificate without the leader, if it is still a manager. */
   public CompletionStage<RenewalResponse> renewOwn(NodeId self, RenewalRequest ask) {
     Cluster cluster = cluster();
     NodeRole role = role(cluster, self);

@@ -23,12 +23,12 @@ import org.apache.pekko.http.javadsl.model.HttpResponse;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Lets managers compare their views: each asks the leader for the digest of a past view. */
+/** Lets a manager check its state against the leader's, by a digest of the view at an index. */
 public final class ViewDigests {
   private static final Logger LOG = LoggerFactory.getLogger(ViewDigests.class);
   private static final String PATH = "/control/v1/view-digest/";
 
-  /** Long enough for a leader that restores the view from its log. */
+  /** Long enough for a leader that must rebuild the view from its log. */
   private static final Duration ANSWER = Duration.ofSeconds(30);
 
   private final LiveView view;
@@ -55,9 +55,9 @@ public final class ViewDigests {
   }
 
   /**
-   * Asks the leader. Blocks; returns nothing if it does not respond.
+   * Fetches the leader's digest; blocks. Returns empty if the leader does not respond.
    *
-   * @param leader returns its address; empty if this manager leads or knows no leader
+   * @param leader supplies its address; empty if this manager leads or knows no leader
    */
   public static Optional<ViewDigest> ofLeader(
       ControlClient client, Supplier<Optional<InetSocketAddress>> leader, long index) {

@@ -25,7 +25,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** {@code POST /skep/v1/data/prune}: removes the old copies that {@link CopyRemoval} lets go. */
+/** {@code POST /skep/v1/data/prune}: removes unused copies of local volumes, where that is safe. */
 record CopyPruning(Gate gate) implements Handler {
   @Override
   public CompletionStage<ApiResponse> handle(ApiRequest request) {
@@ -60,7 +60,7 @@ record CopyPruning(Gate gate) implements Handler {
     return done.thenApply(_ -> ApiResponse.json(200, answer));
   }
 
-  /** Each copy is judged by answers of its own, and by the view after those. */
+  /** Removes one copy, after a fresh check of the nodes and then of the current view. */
   private CompletionStage<ObjectNode> remove(
       ActiveSwarm swarm, ApiRequest request, VolumeRecord copy) {
     CopyRemoval planned = new CopyRemoval(DataRoutes.data(swarm), copy);
@@ -106,7 +106,7 @@ record CopyPruning(Gate gate) implements Handler {
                                   new DataEvent.VolumeDropped(
                                       DataEvent.Target.of(copy, copy.host())))
                               .exceptionally(
-                                  _ -> null)) // The node's next check then finds that it is gone.
+                                  _ -> null)) // Ignore: the node's next check records the removal.
                   .handle(
                       (_, failure) ->
                           json.put(

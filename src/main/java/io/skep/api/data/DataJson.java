@@ -29,19 +29,20 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Writes the records of local volumes as JSON.
+ * Renders local volumes as JSON. A volume may have several copies on the nodes: the current copy,
+ * which a service's slot uses, and old ones, such as those left behind by a move.
  *
- * @param surveys those with the sizes; none if the nodes were not asked
+ * @param surveys the nodes' reports with volume sizes; empty if the nodes were not queried
  */
 record DataJson(LocalData data, Map<NodeId, VolumeSurvey> surveys) {
-  /** Returns the entries of the current copies among these records, each with its old ones. */
+  /** Returns one entry for each current copy, with its old copies nested. */
   List<ObjectNode> list(List<VolumeRecord> records, Predicate<SlotUse> shown) {
     Map<VolumeRecord, List<VolumeRecord>> entries = new LinkedHashMap<>();
     records.stream()
         .filter(record -> data.currentUsers(record).stream().anyMatch(shown))
         .forEach(record -> entries.put(record, new ArrayList<>()));
     for (VolumeRecord old : records) {
-      // A copy whose slot has no current one is listed by itself, so that none is hidden.
+      // An old copy whose slot has no current copy gets its own entry, so that it is not hidden.
       old.users().stream()
           .filter(user -> shown.test(user) && !data.isCurrent(old, user))
           .map(user -> data.currentCopy(old, user).filter(entries::containsKey).orElse(old))
@@ -108,7 +109,6 @@ record DataJson(LocalData data, Map<NodeId, VolumeSurvey> surveys) {
     return json;
   }
 
-  /** Returns one copy with its node, state and size. */
   ObjectNode copy(VolumeRecord record) {
     NodeId id = data.node(record.host());
     ObjectNode json = Json.object().put("name", record.name());
@@ -133,7 +133,7 @@ record DataJson(LocalData data, Map<NodeId, VolumeSurvey> surveys) {
     return json;
   }
 
-  /** Returns the plan of a restore, with the task that an earlier command has started for it. */
+  /** Returns the plan of a restore, with its task if an earlier request has started one. */
   ObjectNode restore(BackupRestore.Plan plan, Optional<TaskId> run) {
     ObjectNode json =
         Json.object()

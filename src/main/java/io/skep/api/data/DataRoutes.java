@@ -48,11 +48,10 @@ import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** The routes that list local volumes, and that decide what becomes of a service's data. */
+/** The routes that list the local volumes of services, and repair them after a loss of data. */
 public record DataRoutes(Gate gate) {
   private static final Duration ORDER_TIMEOUT = Duration.ofSeconds(60);
 
-  /** Adds the routes to the table. */
   public void addTo(Router.Builder routes) {
 
     routes.get("/skep/v1/data", gate.viewing(gate.ofView(this::list)));
@@ -141,7 +140,7 @@ public record DataRoutes(Gate gate) {
     return new TaskId(id);
   }
 
-  /** A misspelt field would widen the command to all slots, so nothing unknown is taken. */
+  /** Rejects unknown fields, because a misspelt one would widen the command to all slots. */
   static JsonNode body(ApiRequest request, Set<String> fields) {
     JsonNode body = request.jsonOrEmpty();
     if (!body.isObject()
@@ -165,7 +164,7 @@ public record DataRoutes(Gate gate) {
     return slot.isMissingNode() ? null : slot.asLong();
   }
 
-  /** Returns the leader's view, in a swarm whose format has the events of local volumes. */
+  /** Returns the current local volumes; throws if the swarm's format does not record them yet. */
   static LocalData data(ActiveSwarm swarm) {
     SwarmView view = swarm.view().current();
     if (!view.allows(Feature.VOLUME_RECORDS)) {
@@ -216,7 +215,7 @@ public record DataRoutes(Gate gate) {
         .thenAccept(ErrorResponses::requireDone);
   }
 
-  /** Makes sure that the node has the copies, and has it give them their volumes' names. */
+  /** Checks that the node's old copies have files, and has it rename them to their volumes. */
   private CompletionStage<DataEvent> restored(
       ActiveSwarm swarm, ApiRequest request, DataEvent.SlotsReturned event) {
     Map<String, String> copies = new TreeMap<>();
@@ -254,7 +253,7 @@ public record DataRoutes(Gate gate) {
         _ -> new DataEvent.SlotsReturned(event.host(), event.volumes(), replaced));
   }
 
-  /** Gives a node an order, and returns what it has set aside; fails with status 409. */
+  /** Runs a command on a node; returns the volumes that it set aside. Fails with status 409. */
   static CompletionStage<Map<String, String>> order(
       ActiveSwarm swarm, DataHost host, AgentQuestion order) {
     return NodeInventories.askAgent(swarm, host.id(), order, ORDER_TIMEOUT)

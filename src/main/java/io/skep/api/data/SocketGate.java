@@ -41,15 +41,16 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Leads the requests at this host's socket through the gates of its recorded volumes: those that
- * create or start a container, and those that remove volumes.
+ * Protects the local volumes of services from Docker requests on this host's socket. Refuses to
+ * create or start a container that would be a second writer of a volume, or get an empty one in
+ * place of a service's data, and keeps needed volumes from being removed. A service's Compose twin
+ * is a container that Docker Compose runs for that same service.
  */
 public record SocketGate(
     EngineProxy engineProxy, Supplier<NodeData> node, SwarmLifecycle lifecycle) {
   private static final Executor THREADS = Thread.ofVirtual().name("volume-gate")::start;
   private static final Pattern VOLUME_DIRECTORY = Pattern.compile(".*/volumes/([^/]+)/_data(/.*)?");
 
-  /** A step that may block on the engine or the disk. */
   private interface Step<T> {
     T run(NodeData data) throws IOException;
   }
@@ -66,7 +67,7 @@ public record SocketGate(
         THREADS);
   }
 
-  /** Returns the volumes that a prune must pass over, by whether it takes named ones too. */
+  /** Returns the volumes that a prune must skip; {@code alsoNamed} is its {@code --all}. */
   public CompletionStage<SparedVolumes> spared(boolean alsoNamed) {
     return blocking(data -> new SparedVolumes(data.expected(), alsoNamed));
   }
@@ -91,8 +92,8 @@ public record SocketGate(
   }
 
   /**
-   * Wraps the handler of {@code POST /containers/create}. A container that is never started is how
-   * scripts copy files, so only one of Compose is refused here as a second writer.
+   * Wraps the handler of {@code POST /containers/create}. Only a Compose twin is refused here as a
+   * second writer, because scripts copy files through containers that they never start.
    */
   public Handler creating(Handler creation) {
     return request -> {
@@ -148,7 +149,7 @@ public record SocketGate(
     };
   }
 
-  /** Compose's container stands in for the task, whichever volumes it gets. */
+  /** Treats a Compose twin as a writer of all its service's volumes, whichever it mounts. */
   private static void addVolumesOfTwin(
       VolumeWriter container, List<ExpectedVolume> expected, Map<String, Boolean> mounts) {
     expected.stream()
@@ -159,9 +160,7 @@ public record SocketGate(
         .forEach(it -> mounts.putIfAbsent(it.name(), true));
   }
 
-  /**
-   * A restore may fill an empty volume, but a backup of it would be empty; the client prints these.
-   */
+  /** Adds the warnings to a create response; the Docker client prints them. */
   private static ApiResponse withWarnings(ApiResponse created, List<String> warnings) {
     if (warnings.isEmpty()
         || created.status() != 201
@@ -176,9 +175,7 @@ public record SocketGate(
     return lifecycle.manager().map(swarm -> new LocalData(swarm.view().current()));
   }
 
-  /**
-   * Refuses Compose's container beside a task with data on any node, as clients would reach both.
-   */
+  /** Refuses the Compose twin of a running service with data, because clients would reach both. */
   private void requireNoTwin(VolumeWriter container) {
     records()
         .filter(_ -> !container.shares())
@@ -193,9 +190,9 @@ public record SocketGate(
   }
 
   /**
-   * Refuses a container that would get an empty volume in place of a service's on another node, or
-   * returns a warning if it may fill that. Only a manager knows of those; a worker is told of the
-   * volumes that have moved away from it.
+   * Refuses a container that would get an empty volume while the service's data is on another node.
+   * Returns a warning instead if the container may fill the volume, as a restore does. Works only
+   * on managers; a worker knows only the volumes that have moved away from it.
    */
   private Optional<String> elsewhere(
       NodeData host, VolumeWriter container, String name, Map<String, Boolean> mounts)
@@ -232,7 +229,7 @@ public record SocketGate(
     return Optional.empty();
   }
 
-  /** Wraps the handler of a request that starts the container in its path. */
+  /** Wraps the handler of a request that starts a container. */
   public Handler starting(Handler start) {
     return request ->
         blocking(NodeData::expected)
@@ -285,7 +282,7 @@ public record SocketGate(
         .whenComplete((_, _) -> gate.started(asked));
   }
 
-  /** The container of an ended task counts as a plain one if a user starts it. */
+  /** Describes a container as a standalone one, even if a user starts that of an ended task. */
   private static VolumeWriter plain(String name, JsonNode config) {
     VolumeWriter writer = ContainerConfigs.writer(name, config);
     Map<String, String> labels = new TreeMap<>(writer.labels());

@@ -26,22 +26,22 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** Asks nodes what they have of recorded volumes. Any manager may; the leader has the sessions. */
+/** Queries nodes for the state of local volumes, through the leader, which has their sessions. */
 public record VolumeSurveys(Gate gate) {
   private static final String PATH = InternalRequest.PREFIX + "volume-survey";
   private static final Duration REPLY_TIMEOUT = Duration.ofSeconds(20);
 
-  /** The names of the volumes, by the IDs of their nodes. */
+  /** The volume names by node ID, and whether to measure sizes. */
   private record Query(Map<String, List<String>> volumes, boolean sizes) {}
 
   private record Answers(Map<String, VolumeSurvey> nodes) {}
 
-  /** Adds the route at which other managers ask the leader. */
+  /** Adds the internal route on which the leader receives the queries of other managers. */
   public void addTo(Router.Builder routes) {
     routes.post(PATH, gate.leading(this::askAgents));
   }
 
-  /** Returns the surveys of the nodes that answer. */
+  /** Returns a report from each node that responds. */
   CompletionStage<Map<NodeId, VolumeSurvey>> ask(
       Principal principal, LocalData data, Stream<VolumeRecord> records, boolean sizes) {
     Map<String, List<String>> volumes = new TreeMap<>();

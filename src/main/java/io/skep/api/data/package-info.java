@@ -1,4 +1,4 @@
-/** The routes that list and repair local volumes, and the gates of this host's socket. */
+/** Routes that list and repair local volumes, and checks that protect them on this host. */
 @NullMarked
 package io.skep.api.data;
 

@@ -12,15 +12,15 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Tells the handler of a deployment what the access filter has authorized. It uses request headers,
- * because the handler may run on another manager, the leader. Without access control they are
- * absent, and nothing is restricted.
+ * Tells the handler of a deployment which draft (plan) the access filter has authorized. Uses
+ * request headers, because the handler may run on another manager, the leader. Without access
+ * control the headers are absent, and nothing is restricted.
  */
 public final class AuthorizedDraft {
   /** The {@link Draft#fingerprint} that the handler's draft must have. */
   public static final String FINGERPRINT_HEADER = "X-Judged-Plan";
 
-  /** What the response must not reveal about the nodes. */
+  /** The parts of the plan that the client may not read, and that the response must omit. */
   private static final String HIDDEN_HEADER = "X-Judged-Hidden";
 
   /** One digit for each service, in the stack's order: an index into {@link #IMAGE_RIGHTS}. */

@@ -28,7 +28,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** The options in the body of a request about a deployment. Faults are thrown as status 400. */
+/** Parses the options in the body of a deployment request. Invalid options throw status 400. */
 record DeployBody(JsonNode json) {
   static final Set<String> OF_CANCEL = Set.of("message", "rollback");
   static final Set<String> OF_UNDO =
@@ -55,7 +55,7 @@ record DeployBody(JsonNode json) {
     return Stream.concat(some.stream(), Stream.of(more)).collect(Collectors.toUnmodifiableSet());
   }
 
-  /** Refuses other fields than these, as a misspelt option would be passed over. */
+  /** Rejects unknown fields, because a misspelt option would be silently ignored. */
   static DeployBody of(JsonNode json, Set<String> fields) {
     if (!json.isObject()) {
       throw wrong("body", json.getNodeType(), "an object");
@@ -94,7 +94,7 @@ record DeployBody(JsonNode json) {
         .withOverlap(overlap);
   }
 
-  /** Returns the services that an operation names; none stands for the whole stack. */
+  /** Returns the services to stop, start or restart; empty means the whole stack. */
   List<String> services() {
     JsonNode names =
         field(
@@ -107,7 +107,7 @@ record DeployBody(JsonNode json) {
     return names.valueStream().map(JsonNode::asText).toList();
   }
 
-  /** Returns what the client says of its project; the model of Compose has at least the name. */
+  /** Returns the client's Compose project. Its name defaults to the name in the Compose model. */
   ProjectOrigin origin() {
     DeployBody origin =
         new DeployBody(new DeployBody(json.path("compose")).object(ProjectOrigin.KEY));
@@ -181,7 +181,7 @@ record DeployBody(JsonNode json) {
       throw wrong(
           "digest of " + image, "'" + digest + "'", "the answer of GET /distribution/{name}/json");
     }
-    // Nodes report armv7l and the like, so Docker's client leaves "arm" open.
+    // Like Docker's client, drop the architecture "arm", because nodes report "armv7l" and so on.
     return new StackOptions.Resolved(
         digest,
         answer

@@ -38,26 +38,25 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** The routes that start a deployment, or show its plan. */
+/**
+ * The routes that start a deployment, or return its plan as a dry run. Planning computes a draft
+ * (the changes to make), checks it against the nodes, and forecasts where the tasks would run.
+ */
 public final class DeployRoutes {
   private final Gate gate;
   private final Idempotency keyed;
 
-  /**
-   * A draft before the nodes have answered, and the fingerprint of the plan that its client saw.
-   */
+  /** A draft before the node checks, and the fingerprint of the plan that the client confirmed. */
   private record Drafted(
       SwarmView view, NodeChecks checks, Optional<StackImages> images, String shown) {}
 
   private record Planned(Draft draft, DeploymentForecast.Outcome outcome) {}
 
-  /** Creates the routes. */
   public DeployRoutes(Gate gate, Idempotency keyed) {
     this.gate = gate;
     this.keyed = keyed;
   }
 
-  /** Adds the routes to the table. */
   public Router.Builder addTo(Router.Builder routes) {
     return routes
         .post(
@@ -84,7 +83,7 @@ public final class DeployRoutes {
     return Drafts.ofUndo(request.variable("id"), request.jsonOrEmpty());
   }
 
-  /** An operation keeps images, logins and storage, so it asks neither nodes nor registries. */
+  /** Stop, start and restart keep images, logins and volumes, so they query no node or registry. */
   private Handler handler(Operation operation) {
     return planning(
         request -> {
@@ -139,7 +138,7 @@ public final class DeployRoutes {
     };
   }
 
-  /** No thread for plans waits while the nodes are asked. */
+  /** Builds the plan in stages, so that no planning thread is blocked while the nodes respond. */
   private CompletionStage<Planned> planned(
       ApiRequest request, Function<ApiRequest, Drafter> parser) {
     ActiveSwarm swarm = gate.manager();
@@ -176,7 +175,7 @@ public final class DeployRoutes {
                     .thenApply(draft -> new Planned(draft, planned.outcome())));
   }
 
-  /** A dry run that accepts outdated data needs no leader, and so cannot ask the nodes. */
+  /** Queries the nodes, except for a dry run that accepts stale data, which must need no leader. */
   private CompletionStage<Inventories> answers(ApiRequest request, Drafted drafted) {
     return request.isDryRun() && Gate.takesStale(request.headers())
         ? CompletableFuture.completedStage(
@@ -188,7 +187,7 @@ public final class DeployRoutes {
         : new NodeInventories(gate).ask(request.principal(), drafted.checks().query());
   }
 
-  /** Refuses a plan that returns to pinned images which all nodes have lost. */
+  /** Refuses a plan that goes back to pinned images that no node has any more. */
   private static CompletionStage<Planned> withKeptImages(
       ActiveSwarm swarm, ApiRequest request, Planned planned) {
     EarlierImages images = new EarlierImages(planned.draft());

@@ -23,11 +23,11 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 
-/** Shows deployments. */
+/** Renders deployments as JSON. */
 final class DeploymentJson {
   private DeploymentJson() {}
 
-  /** Returns what a list has of a deployment. */
+  /** Returns the fields that a list of deployments shows. */
   static ObjectNode brief(SwarmView view, DeploymentId id, Deployment deployment) {
     DeploymentSpec spec = deployment.spec();
     Meta origin = deployment.origin();
@@ -66,7 +66,7 @@ final class DeploymentJson {
     return json;
   }
 
-  /** Adds the images that the deployment waits for or has had sent, with their transfers. */
+  /** Adds the images that are being or have been sent to nodes, with the running transfers. */
   static ObjectNode withImages(
       ObjectNode json,
       SwarmView view,

@@ -36,17 +36,11 @@ public final class DeploymentRoutes {
   private final Gate gate;
   private final Executor reader;
 
-  /**
-   * Creates the routes.
-   *
-   * @param reader runs what reads from disk
-   */
   public DeploymentRoutes(Gate gate, Executor reader) {
     this.gate = gate;
     this.reader = reader;
   }
 
-  /** Adds the routes to the table. */
   public Router.Builder addTo(Router.Builder routes) {
     new OutputRoutes(gate, reader).addTo(routes, PATH + "/{id}/output", this::culprit);
     return routes

@@ -33,7 +33,7 @@ import java.util.function.BiConsumer;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** Shows the plan of a deployment. */
+/** Renders a draft, the plan of a deployment that has not started, as JSON or as text. */
 public record DraftJson(Draft draft, Masking masking) {
   /** Returns one line for each change, for the person who approves it. */
   public List<String> lines() {
@@ -75,7 +75,7 @@ public record DraftJson(Draft draft, Masking masking) {
     return json.put("whole", outcome.whole());
   }
 
-  /** Adds how the files were read, and the warnings. */
+  /** Adds the warnings, and whether the files were read as Compose or as stack files. */
   ObjectNode addRemarks(ObjectNode json) {
     StackReading reading = draft.reading();
     if (reading != null) {

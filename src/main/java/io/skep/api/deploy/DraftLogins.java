@@ -11,13 +11,13 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.stream.Stream;
 
-/** Gives the services of a draft logins that their registries accept. Its fingerprint stays. */
+/** Picks a registry login that works for each service of a planned deployment (a draft). */
 final class DraftLogins {
   private DraftLogins() {}
 
   private record Checked(ServiceStep step, List<String> warnings) {}
 
-  /** Asks the registries side by side. May read from disk before it returns. */
+  /** Queries the registries concurrently; may read from disk. Keeps the draft's fingerprint. */
   static CompletionStage<Draft> working(ActiveSwarm swarm, Draft draft) {
     if (!draft.problems().isEmpty()) {
       return CompletableFuture.completedStage(draft);
@@ -45,7 +45,7 @@ final class DraftLogins {
   }
 
   private static Draft with(Draft draft, List<Checked> steps) {
-    // An undo sends no login, so it has none to warn about.
+    // An undo request carries no login, so there is none to warn about.
     Stream<String> warnings =
         draft.spec().undoes() == null
             ? steps.stream().flatMap(each -> each.warnings().stream()).distinct()

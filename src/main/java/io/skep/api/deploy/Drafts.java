@@ -48,11 +48,11 @@ import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** Parses each kind of request for a deployment into a {@link Drafter}. */
+/** Parses each kind of deployment request into a {@link Drafter}, which computes its plan. */
 public final class Drafts {
   private Drafts() {}
 
-  /** Returns the Compose project that a request takes over; empty if it takes none. */
+  /** Returns the running Compose project that the stack is to replace, if any. */
   public static Optional<ProjectOrigin> takenOver(JsonNode json) {
     DeployBody body = new DeployBody(json);
     return body.flag("takeOver", false) ? Optional.of(body.origin()) : Optional.empty();
@@ -144,7 +144,7 @@ public final class Drafts {
         meta);
   }
 
-  /** A success must not pass for a sign that the services which it leaves alone are well. */
+  /** Warns of a failing service that stays unchanged, because a successful deploy would hide it. */
   private static Optional<String> failure(
       SwarmView view, StackChanges changes, ServiceStep step, Instant now) {
     return Optional.of(step)

@@ -18,14 +18,11 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
 
-/** A deployment that a client has named, and may see. */
+/** A deployment that was looked up for a client, among those that the client may see. */
 public record FoundDeployment(DeploymentId id, Deployment value) {
   private static final int SHORTEST_ID = 4;
 
-  /**
-   * Finds one by its id, or the newest of a stack; throws status 404 if there is none. May read
-   * from disk.
-   */
+  /** Finds a deployment by ID, or a stack's newest; throws 404 if none. May read from disk. */
   public static FoundDeployment named(
       SwarmHistory history, SwarmView view, Sight sight, String asked) {
     Deployments all = view.shared().deployments();
@@ -36,7 +33,7 @@ public record FoundDeployment(DeploymentId id, Deployment value) {
                 .stream()
                 .findFirst()
                 .map(id -> new FoundDeployment(id, all.get(id).orElseThrow()));
-    // A stack that is named like an id must not stand in for the deployment that has this id.
+    // A full deployment ID takes precedence over a stack of that name.
     boolean isWholeId =
         !asked.isEmpty()
             && (all.get(new DeploymentId(asked)).isPresent()
@@ -51,7 +48,7 @@ public record FoundDeployment(DeploymentId id, Deployment value) {
                         .formatted(asked)));
   }
 
-  /** Finds one by its id; the start of that suffices while the view has it. */
+  /** Finds a deployment by ID. A prefix works only while the deployment is in the view. */
   public static Optional<FoundDeployment> withId(
       SwarmHistory history, SwarmView view, Sight sight, String asked) {
     Deployments all = view.shared().deployments();
@@ -85,7 +82,7 @@ public record FoundDeployment(DeploymentId id, Deployment value) {
         .map(found -> new FoundDeployment(new DeploymentId(id), found));
   }
 
-  /** Reads its changes with their specs. */
+  /** Reads the deployment's changes, with their full specs, from its first event. */
   StackChanges changes(SwarmHistory history, SwarmView view) {
     if (history
             .of(EntityKind.DEPLOYMENT.persistenceId(id.value()))

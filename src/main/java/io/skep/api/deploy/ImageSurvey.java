@@ -20,7 +20,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.stream.Stream;
 
-/** Gets the answers for {@link StackImages}: first from the nodes, then from the registries. */
+/** Finds out where a stack's images are available: first on the nodes, then in the registries. */
 record ImageSurvey(ActiveSwarm swarm, Principal principal) {
   CompletionStage<StackImages> complete(StackImages given) {
     return CompletableFuture.supplyAsync(() -> withStoredLogins(given), Thread::startVirtualThread)
@@ -33,7 +33,7 @@ record ImageSurvey(ActiveSwarm swarm, Principal principal) {
                                 new ImageQuestions(swarm, principal), images.knowing(facts))));
   }
 
-  /** Resolves with a service's stored login the tags for which the client's login was refused. */
+  /** Resolves tags with the service's stored login, where the client's login was refused. */
   private StackImages withStoredLogins(StackImages images) {
     Map<String, StackOptions.Resolved> resolved = new HashMap<>();
     images
@@ -47,7 +47,7 @@ record ImageSurvey(ActiveSwarm swarm, Principal principal) {
     return images.resolving(resolved);
   }
 
-  /** Asks these nodes which of these images they have. */
+  /** Asks the nodes which of the images they have. */
   CompletionStage<ImageFacts> find(List<String> names, List<NodeId> nodes) {
     AgentQuestion find = new AgentQuestion.FindImages(names);
     return new ImageQuestions(swarm, principal)

@@ -1,4 +1,4 @@
-/** The routes that deploy whole stacks. */
+/** The routes that plan, start, show and cancel deployments of stacks. */
 @NullMarked
 package io.skep.api.deploy;
 

@@ -29,7 +29,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Semaphore;
 import java.util.stream.Stream;
 
-/** {@code GET /skep/v1/domains}: the domains of services, each with the certificate it gets. */
+/** {@code GET /skep/v1/domains}: the domains of services, with the certificate served for each. */
 public final class DomainRoutes {
   private static final int MAX_DOMAINS = 500;
   private static final int MAX_HANDSHAKES_AT_ONCE = 32;
@@ -37,7 +37,7 @@ public final class DomainRoutes {
   private final Gate gate;
   private final Semaphore handshakes = new Semaphore(MAX_HANDSHAKES_AT_ONCE);
 
-  /** The handshakes that wait or run. Requests share them, which bounds their number. */
+  /** The queued or running TLS handshakes, by domain. Requests share them to bound their number. */
   private final Map<String, CompletableFuture<ServedCertificate>> pending =
       new ConcurrentHashMap<>();
 
@@ -47,7 +47,6 @@ public final class DomainRoutes {
     this.gate = gate;
   }
 
-  /** Adds the route to the table. */
   public void addTo(Router.Builder routes) {
     routes.get("/skep/v1/domains", gate.reading(this::list));
   }

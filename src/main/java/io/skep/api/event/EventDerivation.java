@@ -36,9 +36,7 @@ final class EventDerivation {
     this.view = start;
   }
 
-  /**
-   * Applies the next event of the log, and returns the API event for it; empty if there is none.
-   */
+  /** Applies the next logged event, and returns the API event for it, if there is one. */
   Optional<SwarmEvent> next(LoggedEvent logged) {
     SwarmView before = view;
     Object event = logged.recorded().event();
@@ -86,7 +84,7 @@ final class EventDerivation {
     };
   }
 
-  /** Docker's API shows no routes, so nothing has changed for its clients. */
+  /** Whether only the node's IP routes changed, which Docker's API does not show. */
   private static boolean onlyReroutes(SwarmView before, LoggedEvent logged) {
     return logged.recorded().event() instanceof NodeEvent.NodeDescribed(var description)
         && description.onlyReroutes(

@@ -13,9 +13,8 @@ import java.util.stream.Stream;
 import org.apache.pekko.util.ByteString;
 
 /**
- * The format of an event stream.
+ * The wire format of the {@code docker events} stream.
  *
- * @param contentType value of the response's {@code Content-Type} header
  * @param bare whether to remove the fields that API 1.52 dropped from the engine's events, because
  *     the engine is too old to do so itself
  */
@@ -28,12 +27,7 @@ record EventForm(String contentType, boolean bare) {
   private static final ByteString RECORD = ByteString.fromString("\u001e");
   private static final List<String> GIVEN_UP = List.of("status", "id", "from");
 
-  /**
-   * Chooses the format for a client.
-   *
-   * @param asked the API version that the client expects
-   * @param engine the newest API version that the engine supports
-   */
+  /** Chooses the format by the client's API version and the newest that the engine supports. */
   static EventForm of(Headers request, ApiVersion asked, ApiVersion engine) {
     if (!asked.atLeast(1, 52)) {
       return new EventForm(PLAIN, false);
@@ -45,10 +39,7 @@ record EventForm(String contentType, boolean bare) {
     return new EventForm(accepted(request, offers), !engine.atLeast(1, 52));
   }
 
-  /**
-   * The offered type with the highest weight in the {@code Accept} header; the first one if none is
-   * accepted.
-   */
+  /** Returns the offer with the highest {@code Accept} weight; the first if none is accepted. */
   private static String accepted(Headers request, List<String> offers) {
     List<String> ranges =
         request
@@ -81,7 +72,6 @@ record EventForm(String contentType, boolean bare) {
             .orElse(1);
   }
 
-  /** Adapts a line from the engine: removes the dropped fields if needed. */
   ByteString engines(ByteString line) {
     if (!bare) {
       return line;
@@ -94,7 +84,6 @@ record EventForm(String contentType, boolean bare) {
     }
   }
 
-  /** Encodes a line for the client. */
   ByteString written(ByteString line) {
     return contentType.equals(SEQUENCE) ? RECORD.concat(line) : line;
   }

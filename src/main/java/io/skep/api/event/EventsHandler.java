@@ -47,7 +47,6 @@ public final class EventsHandler implements Handler {
     this.clock = clock;
   }
 
-  /** An encoded event and its time, by which events are sorted. */
   private record Line(ByteString bytes, long timeNano) {}
 
   @Override
@@ -65,11 +64,7 @@ public final class EventsHandler implements Handler {
                     .thenCompose(answer -> answer));
   }
 
-  /**
-   * Whether the swarm's past events can be read.
-   *
-   * @param refusal why they cannot be read, or null if they can
-   */
+  /** The result of catching up with the leader: an exception, or null on success. */
   private record Part(Instant asked, @Nullable Throwable refusal) {}
 
   /** Waits for the swarm's view to catch up, unless only events of the engine are requested. */
@@ -165,7 +160,7 @@ public final class EventsHandler implements Handler {
     if (part.refusal() != null) {
       return inTime;
     }
-    // The end may come while the log is still being read. What it has cut off follows.
+    // The timeout may fire while the log is still being read, so append the events that it cut off.
     AtomicLong sent = new AtomicLong();
     return inTime
         .map(
@@ -176,9 +171,7 @@ public final class EventsHandler implements Handler {
         .concatLazy(Source.lazySource(() -> past(span, filter).drop(sent.get())));
   }
 
-  /**
-   * Adds the swarm's events as soon as they can be read, without holding up those of the engine.
-   */
+  /** Polls until this manager has caught up, then follows the swarm's events. */
   private Source<SwarmEvent, NotUsed> followingLater(Optional<Instant> since, Instant asked) {
     return Source.tick(LOOK_AGAIN, LOOK_AGAIN, asked)
         .mapMaterializedValue(ignored -> NotUsed.getInstance())

@@ -32,7 +32,6 @@ public final class LoggedSwarmEvents implements SwarmEvents {
 
   private final SwarmLifecycle lifecycle;
 
-  /** Reads from the swarm that the daemon is in at the time of the request, and from later ones. */
   public LoggedSwarmEvents(SwarmLifecycle lifecycle) {
     this.lifecycle = lifecycle;
   }
@@ -67,9 +66,8 @@ public final class LoggedSwarmEvents implements SwarmEvents {
   }
 
   /**
-   * The queue is a source within the stream, not started separately and connected by a publisher.
-   * Pekko would cancel such a publisher if it is not subscribed to in time, which happens on an
-   * overloaded host.
+   * Keeps the queue inside the stream instead of connecting it through a publisher, which Pekko
+   * cancels if it is not subscribed to in time, as happens on an overloaded host.
    */
   private Source<SwarmEvent, NotUsed> live(Optional<Instant> since) {
     CompletableFuture<Optional<SwarmFollower.Start>> started = new CompletableFuture<>();
@@ -103,7 +101,7 @@ public final class LoggedSwarmEvents implements SwarmEvents {
         .orElseGet(Source::empty);
   }
 
-  /** Filters in the stream and not in the iterator, so that it can be cancelled between events. */
+  /** Filters in the stream, not the iterator, so that it can be cancelled between events. */
   private static Source<SwarmEvent, NotUsed> history(ActiveSwarm swarm, Instant since, long last) {
     return Source.fromIterator(() -> events(swarm, since, last))
         .mapConcat(event -> event.stream().toList())
@@ -120,7 +118,7 @@ public final class LoggedSwarmEvents implements SwarmEvents {
     return logged(swarm, start.index(), last).map(new EventDerivation(start)::next).iterator();
   }
 
-  /** Returns the events of the swarm's log after one index and up to another. */
+  /** Returns the logged events with an index above {@code after}, up to {@code last}. */
   static Stream<LoggedEvent> logged(ActiveSwarm swarm, long after, long last) {
     return swarm.history().from(after).takeWhile(event -> event.index() <= last);
   }

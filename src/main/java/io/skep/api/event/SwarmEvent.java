@@ -15,10 +15,9 @@ import org.jspecify.annotations.Nullable;
  * A change of a swarm object, as shown by {@code docker events}.
  *
  * @param type such as {@code service} or {@code node}
- * @param action {@code create}, {@code update} or {@code remove}
- * @param id the object's id
+ * @param action such as {@code create}, {@code update} or {@code remove}
  * @param attributes such as {@code name} and {@code replicas.old}
- * @param source the event of the log that it stands for; null if there is none
+ * @param source the logged event that it is derived from; null if there is none
  */
 public record SwarmEvent(
     String type,
@@ -28,20 +27,18 @@ public record SwarmEvent(
     Instant time,
     @Nullable LoggedEvent source) {
 
-  /** The value of the {@code scope} field in all of these events. */
   public static final String SCOPE = "swarm";
 
   public SwarmEvent {
     attributes = Map.copyOf(attributes);
   }
 
-  /** Returns the same with only the object's name. */
+  /** Returns a copy with only the {@code name} attribute. */
   SwarmEvent withoutChanges() {
     return new SwarmEvent(
         type, action, id, Map.of("name", attributes.getOrDefault("name", "")), time, source);
   }
 
-  /** The time in nanoseconds since 1970. */
   long timeNano() {
     return TimeUnit.SECONDS.toNanos(time.getEpochSecond()) + time.getNano();
   }

@@ -6,9 +6,7 @@ import java.util.Map;
 /** Selects swarm events with the same filter rules as the engine. */
 record SwarmEventFilter(Map<String, List<String>> filters) {
 
-  /**
-   * Kinds of filters that the engine compares with ids and names, whatever the type of the event.
-   */
+  /** The filters that the engine matches against ID and name prefixes, for any type of event. */
   private static final List<String> NAMED =
       List.of(
           "daemon",

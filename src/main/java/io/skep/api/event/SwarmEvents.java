@@ -12,22 +12,19 @@ import java.util.concurrent.CompletionStage;
 import org.apache.pekko.NotUsed;
 import org.apache.pekko.stream.javadsl.Source;
 
-/** The swarm events that this node can show: all on managers, none on workers. */
+/** The swarm's events for {@code docker events}: all on a manager, none on a worker. */
 public interface SwarmEvents {
 
   /**
-   * Completes once all changes from before this call are known on this node. Otherwise {@link
-   * #following} would show them as new. Fails with {@link io.skep.api.http.ApiException} if there
-   * is no leader for some time.
+   * Completes once this node has all changes from before this call, so that {@link #following} does
+   * not show them as new. Fails with {@link io.skep.api.http.ApiException} if there is no leader
+   * for some time.
    */
   default CompletionStage<Void> upToDate() {
     return CompletableFuture.completedStage(null);
   }
 
-  /**
-   * Returns the events within a time span, bounds included, oldest first; then the stream
-   * completes.
-   */
+  /** Returns a finite stream of the events in a time span, bounds included, oldest first. */
   Source<SwarmEvent, NotUsed> past(Instant since, Instant until);
 
   /**
@@ -37,7 +34,7 @@ public interface SwarmEvents {
    */
   Source<SwarmEvent, NotUsed> following(Optional<Instant> since);
 
-  /** Returns how much of the events the client of a request may see. */
+  /** Returns the filter for the events that the request's client may see. */
   default EventSight sight(ApiRequest request) {
     return new EventSight(Sights.of(request), id -> EntityEvents.of(List.of()));
   }

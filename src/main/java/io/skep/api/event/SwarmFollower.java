@@ -31,7 +31,7 @@ final class SwarmFollower {
     this.out = out;
   }
 
-  /** An event of the log, with the object that converts it to an API event when it is read. */
+  /** A logged event, which is converted to an API event only when it is dequeued. */
   record Change(EventDerivation derivation, LoggedEvent logged) {
     Optional<SwarmEvent> event() {
       return derivation.next(logged);
@@ -51,10 +51,7 @@ final class SwarmFollower {
         .map(swarm -> new Start(swarm, follow(swarm, EventDerivation::new).index()));
   }
 
-  /**
-   * Holds the lock while queueing the new swarm's log, which is short, so that newer events come
-   * after it.
-   */
+  /** Switches swarms. Queues the new, short log under the lock, so that newer events follow it. */
   private synchronized void enter(ActiveSwarm swarm) {
     if (stopped || (followed != null && followed.view().equals(swarm.view()))) {
       return;
@@ -73,10 +70,7 @@ final class SwarmFollower {
     return start;
   }
 
-  /**
-   * Queues new events. It blocks while the follower is locked, so that the derivation is set before
-   * the first event.
-   */
+  /** Queues new events. Takes the follower's lock, so that the derivation is set beforehand. */
   private final class Queueing implements ViewListener {
     private @Nullable EventDerivation derivation;
 
@@ -99,7 +93,6 @@ final class SwarmFollower {
     }
   }
 
-  /** Stops following. */
   synchronized void stop() {
     stopped = true;
     lifecycle.unlisten(newcomers);

@@ -14,7 +14,7 @@ import org.apache.pekko.stream.javadsl.Flow;
 import org.apache.pekko.stream.javadsl.Source;
 import org.apache.pekko.util.ByteString;
 
-/** Leaves out of {@code docker events} what a client may not see. */
+/** Filters {@code docker events} down to the events that a client may see. */
 record VisibleEvents(EventSight sight) {
   private static final String SERVICE = "com.docker.swarm.service.id";
   private static final String DISK = "pekko.actor.default-blocking-io-dispatcher";
@@ -33,7 +33,7 @@ record VisibleEvents(EventSight sight) {
                 .withAttributes(ActorAttributes.dispatcher(DISK)));
   }
 
-  /** Takes lines of JSON. */
+  /** Filters the engine's events, each a line of JSON. */
   Source<ByteString, NotUsed> ofEngine(Source<ByteString, NotUsed> all) {
     return sight.sight().isWhole()
         ? all

@@ -1,7 +1,4 @@
-/**
- * Merges the events of the engine and the swarm into one stream, as {@code docker events} shows
- * them.
- */
+/** Merges the engine's and the swarm's events into one stream for {@code docker events}. */
 @NullMarked
 package io.skep.api.event;
 

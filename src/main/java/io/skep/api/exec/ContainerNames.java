@@ -17,11 +17,11 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 
 /**
- * Decides which container a name means at this node's socket. Blocks.
+ * Resolves container names in requests to this node's socket. Methods block.
  *
- * <p>A task's container also has the name of its slot, and the one that Compose would give it. A
- * plain container of this host with such a name comes first. The exception is a stopped container
- * whose place a service has taken: that keeps its name only to be removed or renamed.
+ * <p>A task's container also answers to its slot's name, and to the name that Compose would give
+ * it. A plain (non-task) container of this host with such a name takes precedence, unless it is
+ * stopped and a service has replaced it: then the name refers to it only for removal or renaming.
  */
 public final class ContainerNames {
   private static final Pattern ID = Pattern.compile("[0-9a-f]{12,64}");
@@ -29,20 +29,15 @@ public final class ContainerNames {
   private final NodeEngines engines;
   private final LocalContainers local;
 
-  /**
-   * The container of a task.
-   *
-   * @param otherHost the name of its node; empty if that is this one
-   */
+  /** A task's container; {@code otherHost} is its node's name, or empty on this node. */
   record Meant(String id, String name, String otherHost) {}
 
-  /** Creates it for a daemon. */
   public ContainerNames(NodeEngines engines) {
     this.engines = engines;
     this.local = new LocalContainers(engines.local());
   }
 
-  /** Finds the task whose container is meant, on any node. */
+  /** Finds the task container with this name or ID, on any node. */
   public Optional<TaskContainer> task(SwarmView view, String asked) {
     Optional<TaskContainer> named = TaskContainer.named(view, asked, engines::isLocal);
     if (named.isPresent()) {
@@ -55,7 +50,7 @@ public final class ContainerNames {
                     || local.find(asked).filter(other -> !other.id().equals(it.id())).isEmpty());
   }
 
-  /** Compares the name, as the engine also finds a container whose ID begins with {@code db}. */
+  /** Compares names, because the engine would also match a name like {@code db} as an ID prefix. */
   private boolean isOfPlainContainer(String asked, String taskName, boolean removes) {
     return !asked.equals(taskName)
         && local
@@ -65,11 +60,7 @@ public final class ContainerNames {
             .isPresent();
   }
 
-  /**
-   * Finds the task that a name means; empty for IDs and plain containers, which the engine finds.
-   *
-   * @param removes whether the container is to be removed or renamed
-   */
+  /** Resolves a name to a task; empty for IDs and plain containers, which the engine resolves. */
   Optional<Meant> meant(String asked, boolean removes) {
     SwarmView view = view().orElse(null);
     Optional<Meant> task =
@@ -87,11 +78,7 @@ public final class ContainerNames {
                 removes));
   }
 
-  /**
-   * Whether the name means the task that was found for it.
-   *
-   * @throws ApiException 409 if it could mean the containers of several services
-   */
+  /** Whether the name refers to the task; throws 409 if several services have that name. */
   private boolean isMeant(String asked, String taskName, boolean isShared, boolean removes) {
     if (isOfPlainContainer(asked, taskName, removes)) {
       return false;
@@ -118,7 +105,7 @@ public final class ContainerNames {
     return new Meant(task.id(), task.name(), engines.isLocal(task.node()) ? "" : host);
   }
 
-  /** Returns the service that has taken the place of a container of this host. */
+  /** Returns the service that has replaced a Compose container of this host. */
   Optional<String> successorOf(String asked) {
     return view().isPresent() || isWorker()
         ? local.find(asked).flatMap(this::successorOf)
@@ -145,8 +132,8 @@ public final class ContainerNames {
   }
 
   /**
-   * Returns the ID of a stack's network while the engine still has the project's bridge of that
-   * name. The engine would put a new container into the bridge, where nothing runs any more.
+   * Returns the ID of a stack's network while the engine still has the replaced Compose project's
+   * bridge of that name. By name, the engine would attach containers to that unused bridge.
    */
   Optional<String> networkInPlaceOf(String name) {
     return view().stream()

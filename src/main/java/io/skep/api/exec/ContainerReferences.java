@@ -23,26 +23,26 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Replaces the {@link ContainerNames} of tasks in a request for this host's engine, which knows
- * only their IDs and full names. Blocks.
+ * Rewrites the aliases of task containers (see {@link ContainerNames}) in a request to this host's
+ * engine, which knows only their IDs and full names. Methods block.
  */
 public record ContainerReferences(ContainerNames names) {
-  /** Further names in one list are left to the engine, as each may cost a call to it. */
+  /** The limit on names resolved in one list, because each may cost a call to the engine. */
   private static final int MAX_NAMES = 100;
 
   private static final List<String> NAMESPACES = List.of("NetworkMode", "PidMode", "IpcMode");
   private static final String JOINED = "container:";
 
-  /** A filter's regular expression that spells out one name, with or without anchors. */
+  /** Matches a filter's regular expression if it is one literal name, with or without anchors. */
   private static final Pattern ONE_NAME = Pattern.compile("\\^?(?:/\\??)?([\\w.\\\\-]+)\\$?");
 
-  /** Changes a request that was let in; throws {@link ApiException} if a task is out of reach. */
+  /** Rewrites an authorized request; throws {@link ApiException} if a task is on another node. */
   public void resolve(IncomingRequest request) throws IOException {
     List<String> path = request.target().segments();
     String route = request.head().method() + " " + String.join("/", path);
     switch (route) {
       case "GET containers/json" -> inFilter(request, "name", Meant::name);
-      // The engine matches the start of a name, so the slot's later tasks count too.
+      // The engine matches name prefixes, so dropping the task ID covers the slot's later tasks.
       case "GET events" ->
           inFilter(request, "container", task -> task.name().replaceFirst("[^.]*$", ""));
       case "POST containers/create" -> inNewContainer(request);
@@ -102,7 +102,7 @@ public record ContainerReferences(ContainerNames names) {
     }
   }
 
-  /** Refuses with 400, as clients take a 404 for a missing image and pull that. */
+  /** Fails with 400, not 404, because clients take a 404 for a missing image and pull it. */
   private void inNewContainer(IncomingRequest request) throws IOException {
     JsonNode body = body(request);
     if (!(body.path("HostConfig") instanceof ObjectNode config)) {
@@ -126,7 +126,7 @@ public record ContainerReferences(ContainerNames names) {
       }
     }
     inList(config.path("VolumesFrom"), _ -> "");
-    // In any other network, a link is only another name for one that resolves there.
+    // Only on the default bridge; elsewhere a link is just an alias for a name that resolves there.
     if (config.path("NetworkMode").asText().matches("|default|bridge")) {
       inList(config.path("Links"), name -> ":" + name);
     }
@@ -135,11 +135,7 @@ public record ContainerReferences(ContainerNames names) {
     }
   }
 
-  /**
-   * Replaces the names in a list of {@code NAME} or {@code NAME:SUFFIX}.
-   *
-   * @param defaultSuffix what follows the ID in place of a name that stands alone
-   */
+  /** Replaces the names in a list of {@code NAME} or {@code NAME:SUFFIX} by IDs. */
   private void inList(JsonNode list, UnaryOperator<String> defaultSuffix) {
     if (list instanceof ArrayNode items) {
       for (int i = 0; i < Math.min(items.size(), MAX_NAMES); i++) {
@@ -155,9 +151,7 @@ public record ContainerReferences(ContainerNames names) {
     }
   }
 
-  /**
-   * Only a whole name adds its task, so that a script which removes {@code shop-*} spares those.
-   */
+  /** Adds tasks only for exact names, so that a script that removes {@code shop-*} spares tasks. */
   private void inFilter(IncomingRequest request, String key, Function<Meant, String> added) {
     String text = request.query().text("filters");
     if (!text.contains('"' + key + '"')) {
@@ -189,7 +183,7 @@ public record ContainerReferences(ContainerNames names) {
     return task.filter(it -> !it.name().equals(asked)).map(Meant::id);
   }
 
-  /** A malformed body is left to the engine, which has its own words for that. */
+  /** Returns an empty object for a malformed body, so that the engine reports the error. */
   private static JsonNode body(IncomingRequest request) throws IOException {
     var _ = request.body();
     try {

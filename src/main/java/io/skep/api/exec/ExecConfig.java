@@ -8,8 +8,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The body of {@code POST /containers/{id}/exec}. The engine gets it as it is read here, so it runs
- * exactly what was authorized and recorded.
+ * The body of {@code POST /containers/{id}/exec}. The engine receives this record, not the original
+ * body, so that it runs exactly what was authorized and recorded.
  */
 @DockerJson
 public record ExecConfig(
@@ -25,7 +25,7 @@ public record ExecConfig(
     boolean attachStdin,
     boolean attachStdout,
     boolean attachStderr) {
-  /** Reads it; throws {@link ApiException} 400 if the body is something else. */
+  /** Parses the body; throws {@link ApiException} 400 if it is malformed. */
   public static ExecConfig of(IncomingRequest request) throws IOException {
     return DockerMapper.read(request.json(), ExecConfig.class);
   }

@@ -20,8 +20,8 @@ import java.util.Optional;
 import org.apache.pekko.util.ByteString;
 
 /**
- * Reads the containers of this host's engine. Blocks. An engine that does not answer has none; the
- * client's own request then gets the error.
+ * Reads containers from this host's engine. Methods block. If the engine does not respond, results
+ * are empty, and the client's own request then gets the error.
  */
 public record LocalContainers(PassThrough engine) {
   /** Returns the container that the engine finds by this name or ID. */
@@ -55,7 +55,7 @@ public record LocalContainers(PassThrough engine) {
     return new HostTasks(labelled("com.docker.swarm.task"));
   }
 
-  /** Converts an entry of an engine's list of containers. */
+  /** Parses an entry of {@code GET /containers/json}. */
   public static HostContainer listed(JsonNode entry) {
     return new HostContainer(
         entry.path("Id").asText(),

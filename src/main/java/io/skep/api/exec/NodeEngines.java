@@ -12,14 +12,9 @@ import io.skep.model.NodeId;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
-/**
- * The engines of all nodes, as a manager reaches them.
- *
- * @param tunnels connects to that of another node; throws {@link ApiException} if it cannot
- */
+/** Reaches the Docker engine of any node. Opening a tunnel may throw {@link ApiException}. */
 public record NodeEngines(
     SwarmLifecycle lifecycle, PassThrough local, Function<NodeId, Duplex> tunnels) {
-  /** Whether that is this node. */
   public boolean isLocal(NodeId node) {
     return lifecycle.node().filter(node::equals).isPresent();
   }
@@ -29,7 +24,7 @@ public record NodeEngines(
     return isLocal(node) ? local : new Remote(() -> tunnels.apply(node));
   }
 
-  /** The node's own daemon adapts requests to the version of its engine. */
+  /** Passes requests on unchanged, because the remote daemon adapts them to its engine. */
   private record Remote(Supplier<Duplex> tunnel) implements PassThrough {
     @Override
     public Duplex open() {
@@ -46,7 +41,7 @@ public record NodeEngines(
       return head;
     }
 
-    /** No worker may run scripts in the origin of the dashboard. */
+    /** Sandboxes the response, so that a worker cannot run scripts in the dashboard's origin. */
     @Override
     public ResponseHead response(ResponseHead head) {
       return head.withHeaders(head.headers().with("Content-Security-Policy", "sandbox"));

@@ -24,21 +24,17 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/**
- * The container of a task.
- *
- * @param name its name on the engine, which managers choose; the id is only the node's word
- */
+/** The container of a task. Managers choose its name; its ID is only what the node reports. */
 public record TaskContainer(String name, String id, NodeId node, Task task) {
   private static final Pattern ID = Pattern.compile("[0-9a-f]{1,64}");
 
-  /** Fewer digits mean only local containers, or a service {@code db} would be taken for one. */
+  /** Shorter prefixes match only local containers, so that a name like {@code db} is not an ID. */
   private static final int LEAST_DIGITS = 4;
 
-  /** What comes between the service and the slot in the name of a one-off task. */
+  /** The infix between service and slot in the name of a one-off task, from {@code skep run}. */
   private static final String ONE_OFF = "run.";
 
-  /** In a slot the one that runs counts, else the newest that has run, else the newest. */
+  /** Ranks a slot's containers: running first, then those that have run, then the newest. */
   private static final Comparator<TaskContainer> IN_SLOT =
       Comparator.comparing((TaskContainer each) -> each.task.state() == TaskState.RUNNING)
           .thenComparing(each -> each.task.state().isAfter(TaskState.READY))
@@ -65,7 +61,7 @@ public record TaskContainer(String name, String id, NodeId node, Task task) {
         .filter(id -> !id.isEmpty());
   }
 
-  /** Returns the container that each slot of a service has now. */
+  /** Returns the current container of each slot of a service. */
   public static List<TaskContainer> current(SwarmView view, ServiceId service) {
     ComposeStacks stacks = new ComposeStacks(view);
     return ofAll(view, view.tasksOf(service).stream())
@@ -82,11 +78,7 @@ public record TaskContainer(String name, String id, NodeId node, Task task) {
         .toList();
   }
 
-  /**
-   * Finds a container by the start of its id.
-   *
-   * @throws ApiException 400 if several ids match
-   */
+  /** Finds a container by ID prefix; throws {@link ApiException} 400 if several match. */
   public static Optional<TaskContainer> withId(
       SwarmView view, String asked, Predicate<NodeId> isLocal) {
     if (!ID.matcher(asked).matches()) {
@@ -110,8 +102,8 @@ public record TaskContainer(String name, String id, NodeId node, Task task) {
 
   /**
    * Finds a container by its name, by its slot ({@code web.1} or {@code web.HOSTNAME}), or by the
-   * name that Compose would give it. That name is the same for all tasks of a global service, and
-   * means the one on this node if there is one.
+   * name that Compose would give it. All tasks of a global service have the same Compose name; the
+   * task on this node is preferred.
    */
   static Optional<TaskContainer> named(SwarmView view, String asked, Predicate<NodeId> isLocal) {
     return inSlot(view, asked)

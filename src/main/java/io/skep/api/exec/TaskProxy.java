@@ -16,23 +16,22 @@ import java.util.Optional;
 import java.util.SequencedMap;
 import java.util.function.BooleanSupplier;
 
-/** Sends requests about the container of a task to the engine that has it. Thread-safe; blocks. */
+/** Routes requests about a task's container to the engine of its node. Thread-safe; blocks. */
 public final class TaskProxy {
   private static final int MOST_EXECS = 10_000;
 
   private record Exec(String subject, String id) {}
 
-  /** The execs that were created through this manager, the least recently used first. */
+  /** The exec instances created through this manager, least recently used first. */
   private final SequencedMap<Exec, TaskContainer> execs = new LinkedHashMap<>(16, 0.75f, true);
 
   private final NodeEngines engines;
 
-  /** Creates the proxy of a daemon. */
   public TaskProxy(NodeEngines engines) {
     this.engines = engines;
   }
 
-  /** Finds the task in which this client has created an exec. */
+  /** Returns the container in which this client created the exec instance. */
   public synchronized Optional<TaskContainer> exec(Principal client, String id) {
     return Optional.ofNullable(execs.get(new Exec(client.subject(), id)));
   }
@@ -44,7 +43,7 @@ public final class TaskProxy {
     }
   }
 
-  /** Directs a request to the container. */
+  /** Directs a request to the container's engine; throws 404 if its node is down. */
   public void route(IncomingRequest request, TaskContainer container) throws IOException {
     List<String> path = request.target().segments();
     if (path.getFirst().equals("containers")) {
@@ -62,12 +61,12 @@ public final class TaskProxy {
                   .filter(node -> !node.value().isDown())
                   .isPresent();
       if (!isUp.getAsBoolean()) {
-        // Not 503, so that "docker inspect" goes on to the task.
+        // 404 instead of 503, so that "docker inspect" goes on to look up the task.
         throw new ApiException(
             404, "No such container: " + container.name() + ": its node is down");
       }
       if (path.getLast().equals("wait") && hasLostItsService(container)) {
-        // As in Docker Swarm. Terraform waits no longer than the grace period, and then fails.
+        // 404 as in Docker Swarm. Terraform would wait only for the grace period, and then fail.
         throw new ApiException(
             404, "No such container: " + container.name() + ": its service has been removed");
       }
@@ -108,7 +107,6 @@ public final class TaskProxy {
         new ApiResponse.Whole(answer.body()));
   }
 
-  /** The engines that it reaches. */
   public NodeEngines engines() {
     return engines;
   }

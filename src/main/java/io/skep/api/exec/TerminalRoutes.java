@@ -26,14 +26,14 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Starts an exec with a TTY for browsers, which cannot take a connection over: the output is one
- * long response, and the input comes in requests of its own.
+ * Runs an exec with a TTY for browsers, which cannot hijack a connection as Docker's client does:
+ * the output is one long response, and the input arrives in separate requests.
  */
 public final class TerminalRoutes {
   private static final String PATH = "/skep/v1/exec/{id}/";
   private static final byte[] START = "{\"Tty\":true}".getBytes(StandardCharsets.US_ASCII);
 
-  /** Control-C and Control-D, as the engine lets a shell run on whose client has gone. */
+  /** Ctrl-C and Ctrl-D, sent on disconnect because the engine would leave the shell running. */
   private static final byte[] HANG_UP = {3, 4};
 
   private static final Logger LOG = LoggerFactory.getLogger(TerminalRoutes.class);
@@ -42,13 +42,11 @@ public final class TerminalRoutes {
   private final TaskProxy tasks;
   private final Executor threads;
 
-  /** Creates the routes; the executor must allow blocking. */
   public TerminalRoutes(TaskProxy tasks, Executor threads) {
     this.tasks = tasks;
     this.threads = threads;
   }
 
-  /** Adds the routes to the table. */
   public void addTo(Router.Builder routes) {
     routes
         .post(
@@ -129,8 +127,7 @@ public final class TerminalRoutes {
     try (terminal) {
       for (byte key : HANG_UP) {
         terminal.write(new byte[] {key});
-        LockSupport.parkNanos(
-            Duration.ofMillis(200).toNanos()); // the first empties the TTY's queue
+        LockSupport.parkNanos(Duration.ofMillis(200).toNanos()); // Ctrl-C flushes the TTY's input.
       }
     } catch (IOException e) {
       LOG.debug("exec {} has ended by itself", id, e);

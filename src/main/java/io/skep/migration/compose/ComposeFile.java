@@ -17,10 +17,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Services as a file for {@code docker stack deploy}. Networks, volumes, secrets and configs keep
- * their names.
- */
+/** Exports services as a file for {@code docker stack deploy}. Other objects keep their names. */
 public final class ComposeFile implements ComposeService.Declarations {
   private final SwarmObjects swarm;
   private final String stack;
@@ -33,8 +30,8 @@ public final class ComposeFile implements ComposeService.Declarations {
    * Translates the services of a stack.
    *
    * @param stack empty for all services
-   * @param file the name under which it will be saved, with the content of configs beside it; null
-   *     if it is only printed
+   * @param file the name under which the file will be saved, with one file for each config beside
+   *     it; null if it is only printed
    */
   public ComposeFile(SwarmObjects swarm, String stack, @Nullable String file) {
     this.swarm = swarm;
@@ -49,7 +46,8 @@ public final class ComposeFile implements ComposeService.Declarations {
                 ComposeService translated = new ComposeService(service.path("Spec"), this);
                 String key =
                     name.startsWith(stack + "_") ? name.substring(stack.length() + 1) : name;
-                // Docker's client adds this alias.
+                // Drop the alias that equals the service's key, because Docker's client adds it
+                // again.
                 translated
                     .json()
                     .path("networks")
@@ -60,11 +58,12 @@ public final class ComposeFile implements ComposeService.Declarations {
                                 .removeIf(alias -> alias.asText().equals(key)));
                 services.set(key, translated.json());
                 if (service.at("/Spec/Labels").has("io.skep.format")) {
-                  // Its stack is read as a Compose file, but these are the finished specs.
+                  // The stack was deployed with Compose semantics. The exported specs are final, so
+                  // they must be read in Docker's stack format.
                   document.put("x-skep-format", "stack");
                 }
                 if (translated.needsNewFormat()) {
-                  document.put("version", "3.13"); // Only then, as older clients refuse it.
+                  document.put("version", "3.13"); // Only if needed: older clients reject 3.13.
                 }
                 translated
                     .lost()
@@ -75,12 +74,11 @@ public final class ComposeFile implements ComposeService.Declarations {
             });
   }
 
-  /** Whether there are no services in it. */
   public boolean isEmpty() {
     return document.path("services").isEmpty();
   }
 
-  /** What the user has to do by hand. */
+  /** Returns notes for the user: settings that were lost, and steps to do by hand. */
   public Set<String> notes() {
     return notes;
   }
@@ -93,12 +91,12 @@ public final class ComposeFile implements ComposeService.Declarations {
     return new YAMLMapper().writeValueAsString(json());
   }
 
-  /** The content of the configs, by the names of their files. */
+  /** Returns the content of each config, by the name of the file to save it in. */
   public Map<String, byte[]> configs() {
     return configs;
   }
 
-  /** Keeps Docker's client from taking dollar signs for variables. */
+  /** Doubles dollar signs in place, so that Docker's client does not expand them as variables. */
   private static JsonNode escaped(JsonNode value) {
     if (value instanceof ObjectNode object) {
       object.properties().forEach(each -> each.setValue(escaped(each.getValue())));
@@ -118,7 +116,7 @@ public final class ComposeFile implements ComposeService.Declarations {
     return document.withObjectProperty(kind + "s").putObject(key(name)).put("name", name);
   }
 
-  /** The name of a volume may be a template. */
+  /** Returns a valid Compose key for a name, which for a volume may be a Go template. */
   private static String key(String name) {
     return name.replaceAll("[^a-zA-Z0-9._-]", "_");
   }

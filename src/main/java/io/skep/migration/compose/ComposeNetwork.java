@@ -9,15 +9,18 @@ import java.util.regex.Pattern;
 
 /** Translates an overlay network to the Compose format, as far as {@code docker stack} reads it. */
 final class ComposeNetwork {
-  /** Such subnets were chosen by the swarm, and the next one may use them otherwise. */
+  /**
+   * Matches subnets that the swarm allocated from its default pool. These are left out of the file,
+   * because the target swarm may have allocated them to other networks.
+   */
   private static final Pattern OF_DEFAULT_POOL = Pattern.compile("10\\.0\\.\\d+\\.0/24");
 
-  /** An option that the managers set themselves. */
+  /** An IPAM option that managers set automatically, so it is not reported as lost. */
   private static final String SERIAL = "com.docker.network.ipam.serial";
 
   private ComposeNetwork() {}
 
-  /** Fills in a network's declaration; returns the settings that the format cannot say. */
+  /** Fills in a network's declaration; returns the settings that Compose cannot express. */
   static List<String> translate(JsonNode network, ObjectNode to) {
     ComposeService.move(
         network.deepCopy(),
@@ -59,7 +62,7 @@ final class ComposeNetwork {
     return lost;
   }
 
-  /** The settings of a pool that do not follow from its subnet. */
+  /** Returns the settings of an IPAM pool that differ from the defaults for its subnet. */
   private static List<String> chosen(JsonNode pool, String subnet) {
     List<String> settings = new ArrayList<>();
     String gateway = pool.path("Gateway").asText("").replaceFirst("/.*", "");

@@ -19,14 +19,14 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * Translates the spec of a service to the Compose format. Each field is taken out of a copy of the
- * spec, so what is left in the end is what the format cannot say.
+ * Translates a service spec to the Compose format. Each translated field is removed from a copy of
+ * the spec, so the fields that remain are the ones that Compose cannot express.
  */
 final class ComposeService {
   private static final String TASK = "/TaskTemplate";
   private static final String CONTAINER = TASK + "/ContainerSpec";
 
-  /** Set by Docker or its client when a stack is deployed. */
+  /** Paths of fields that Docker or its client sets on deployment, so they are not lost. */
   private static final Pattern IMPLIED =
       Pattern.compile(
           "/Name|/TaskTemplate/(ForceUpdate|Runtime|Placement/Platforms.*)|.*/(Secret|Config)ID");
@@ -38,10 +38,10 @@ final class ComposeService {
   interface Declarations {
     String network(JsonNode attachment);
 
-    /** Takes the options that it uses out of the mount. */
+    /** Declares a mount's volume, and removes the translated options from the mount. */
     String volume(JsonNode mount);
 
-    /** Takes the name of a cluster volume, or {@code group:NAME}. */
+    /** Declares a cluster volume, given by name, or all volumes of {@code group:NAME}. */
     String clusterVolume(String source);
 
     String secret(String name);
@@ -70,7 +70,7 @@ final class ComposeService {
     return service;
   }
 
-  /** Whether it has fields that format 3.9 lacks, and 3.13 has. */
+  /** Whether the service uses fields that need Compose format 3.13 instead of 3.9. */
   boolean needsNewFormat() {
     return service.path("healthcheck").has("start_interval")
         || service.path("networks").valueStream().anyMatch(each -> each.has("driver_opts"));
@@ -97,9 +97,9 @@ final class ComposeService {
 
   private void container(JsonNode from) {
     if (from.at("/Healthcheck/StartInterval").asLong() == 0) {
-      take(from, "Healthcheck/StartInterval"); // The default is not worth a newer format.
+      take(from, "Healthcheck/StartInterval"); // 0 is the default, and needs no format 3.13.
     }
-    // Not OomScoreAdj: Docker's client (28.2) accepts oom_score_adj, but drops it.
+    // OomScoreAdj is not translated: Docker's client (28.2) accepts oom_score_adj, but drops it.
     move(
         from,
         service,

@@ -10,11 +10,7 @@ import java.util.function.UnaryOperator;
 final class ComposeVolume {
   private ComposeVolume() {}
 
-  /**
-   * Adds the settings of a volume to its declaration.
-   *
-   * @param secrets declares a secret by its name, and returns its key in the file
-   */
+  /** Fills in a volume's declaration; the function declares a secret and returns its key. */
   static void translate(JsonNode volume, ObjectNode to, UnaryOperator<String> secrets) {
     JsonNode rest = volume.deepCopy();
     ComposeService.move(rest, to, "Driver=driver", "Options=driver_opts", "Labels=labels");

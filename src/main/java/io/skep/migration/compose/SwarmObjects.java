@@ -6,10 +6,10 @@ import java.util.Objects;
 import java.util.SortedMap;
 
 /**
- * The objects of a swarm as its API shows them, each by its name.
+ * The objects of a swarm as the Docker API returns them, keyed by name.
  *
- * @param networkNames by id, also of the predefined networks that services use
- * @param volumes the cluster volumes, with the names of their secrets
+ * @param networkNames network names by ID, including the predefined networks that services use
+ * @param volumes the cluster volumes, which refer to their secrets by name
  */
 public record SwarmObjects(
     SortedMap<String, JsonNode> services,
@@ -17,7 +17,7 @@ public record SwarmObjects(
     SortedMap<String, JsonNode> configs,
     Map<String, String> networkNames,
     SortedMap<String, JsonNode> volumes) {
-  /** The networks of a service; old clients have put them beside the template. */
+  /** Returns a service's network attachments. Old clients put them outside the task template. */
   public static JsonNode attachments(JsonNode spec) {
     JsonNode usual = spec.at("/TaskTemplate/Networks");
     return usual.isEmpty() ? spec.path("Networks") : usual;

@@ -1,4 +1,4 @@
-/** Translates services to a Compose file. It works on JSON, to name every field that it loses. */
+/** Exports services as a Compose file. Works on JSON, so that it can report every lost field. */
 @NullMarked
 package io.skep.migration.compose;
 
