@@ -23,19 +23,20 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /**
- * Writes the records of nodes to the log, on the leader. A node speaks only for itself: its records
- * name it, and cannot be about the tasks of other nodes.
+ * Writes the audit records of API requests, which nodes send to the leader, to the event log. A
+ * node can only report about itself: its records get its ID, and cannot refer to the tasks of other
+ * nodes.
  */
 public record RecordIntake(LiveView view, Commands commands, InstantSource clock) {
-  /** What ends or freezes a container, which {@code skep why} looks up by the task. */
+  /** Actions that stop or pause a container. {@code skep why} looks them up by task. */
   private static final Set<String> OF_TASK =
       Set.of("stop", "kill", "remove", "restart", "pause", "unpause");
 
   /**
-   * Writes records in their order, except those that are in the log already.
+   * Writes records in order, skipping those that are already in the log.
    *
-   * @param own whether the node is the leader itself
-   * @return fails with {@link Undelivered}
+   * @param own whether the sending node is the leader itself
+   * @return a stage that fails with {@link Undelivered} if a record was not written
    */
   public CompletionStage<Void> accept(NodeId node, boolean own, List<RequestRecord> records) {
     if (!view.current().allows(Feature.REQUEST_RECORDS)) {
@@ -48,12 +49,12 @@ public record RecordIntake(LiveView view, Commands commands, InstantSource clock
     return written;
   }
 
-  /** The answer of a swarm whose format has no events for records. */
+  /** The failure to report while the swarm's data format is too old for request records. */
   public static Undelivered held() {
     return new Undelivered("they wait for 'skep upgrade finish'", true);
   }
 
-  /** Returns the entity for a request to a task, if that is one for all such requests. */
+  /** Returns the entity ID shared by the task's {@link #OF_TASK} requests; else empty. */
   public static Optional<String> sharedEntity(String action, String task) {
     return OF_TASK.contains(action) && !task.isEmpty()
         ? Optional.of(RequestServed.entityOf(task))
@@ -79,7 +80,8 @@ public record RecordIntake(LiveView view, Commands commands, InstantSource clock
             : commands
                 .exec(entity, entered(served, command), meta)
                 .thenCompose(
-                    // A limit on the size of entries must not hold up all later records.
+                    // If the record is refused, as when it exceeds the entry size limit, write it
+                    // without the command, so that it does not block later records.
                     first ->
                         first instanceof CommandResult.Refused
                             ? commands.request(entity, served, meta)
@@ -109,7 +111,10 @@ public record RecordIntake(LiveView view, Commands commands, InstantSource clock
         it.status());
   }
 
-  /** The task is known from the labels of a container, which anybody may have copied. */
+  /**
+   * Fills in the node, and clears the task and service if the task is malformed or on another node,
+   * because the task ID comes from container labels, which anybody can copy.
+   */
   private RequestServed checked(NodeId node, RequestServed it) {
     boolean wellFormed = it.task().matches("[a-z0-9]{1,64}");
     Task known =

@@ -10,9 +10,9 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Folds the requests of a client that polls. Its first ten in a period are recorded one by one, and
- * the rest as one record with their number. As long as it goes on, it gets only that record. Not
- * thread-safe.
+ * Aggregates the audit records of a client that polls. Its first ten requests in a period get a
+ * record each, and the rest share one record with their count. While the client keeps polling,
+ * later periods get only the shared record. Not thread-safe.
  */
 final class Repeats {
   static final Duration PERIOD = Duration.ofMinutes(10);
@@ -32,7 +32,7 @@ final class Repeats {
 
   private final Map<String, Series> series = new LinkedHashMap<>();
 
-  /** Counts a request; returns whether it gets a record of its own. */
+  /** Counts a request, and returns whether it gets a record of its own. */
   boolean admits(String key, RequestRecord record, Instant now) {
     Series its = series.computeIfAbsent(key, first -> new Series(now, SINGLY));
     if (its.singly > 0) {
@@ -44,7 +44,7 @@ final class Repeats {
     return false;
   }
 
-  /** Ends the periods that are over, and returns the records of what was folded in them. */
+  /** Closes the expired periods, and returns the shared records of their requests. */
   List<RequestRecord> due(Instant now) {
     List<RequestRecord> due = new ArrayList<>();
     for (String key : List.copyOf(series.keySet())) {
@@ -62,7 +62,7 @@ final class Repeats {
     return due;
   }
 
-  /** Whether there are requests that no record stands for yet. */
+  /** Whether some counted requests have no record yet. */
   boolean hasFolded() {
     return series.values().stream().anyMatch(each -> each.folded > 0);
   }

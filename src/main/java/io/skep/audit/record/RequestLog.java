@@ -17,12 +17,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Takes a node's records without waiting for a leader, and has them written to the swarm's log in
- * the order in which their requests ended. Its thread runs only while records wait. Outside a swarm
- * it records nothing. Thread-safe.
+ * Accepts a node's audit records of API requests without waiting for a leader, spools them on disk,
+ * and sends them to the swarm's event log in the order in which the requests ended. The sender
+ * thread runs only while records are pending. Records nothing outside a swarm. Thread-safe.
  */
 public final class RequestLog implements AutoCloseable {
-  /** The size of the records that may wait, some 20,000. */
+  /** The total size of pending records, enough for about 20,000. */
   public static final long MOST_BYTES = 8 << 20;
 
   private static final Logger LOG = LoggerFactory.getLogger(RequestLog.class);
@@ -50,17 +50,17 @@ public final class RequestLog implements AutoCloseable {
   private long lastFailedAttempt;
   private long delivered;
 
-  /** A request whose record is on the disk, without its outcome. */
+  /** A running request whose record is on disk, still without its outcome. */
   public interface Begun {
     /** Completes the record, or drops it if none is given. */
     void end(Optional<RequestRecord> record);
   }
 
   /**
-   * Creates it for a daemon.
+   * Creates the log of a daemon.
    *
-   * @param folder has the data of the node's present swarm
-   * @param member the node's id while it is in a swarm, also a locked one
+   * @param folder the data directory of the node's current swarm
+   * @param member returns the node's ID while it is in a swarm, even a locked one
    */
   public RequestLog(
       Path folder,
@@ -75,7 +75,6 @@ public final class RequestLog implements AutoCloseable {
     this.mostBytes = mostBytes;
   }
 
-  /** Whether this node is in a swarm. */
   public boolean isRecording() {
     return member.get().isPresent();
   }
@@ -96,7 +95,7 @@ public final class RequestLog implements AutoCloseable {
     return Optional.ofNullable(spool);
   }
 
-  /** Notes a request before it is carried out. */
+  /** Stores the record of a request before the request is executed. */
   public synchronized Begun begin(RequestRecord record) {
     Spool its = closed ? null : spool().orElse(null);
     if (its == null || !its.begin(record)) {
@@ -118,7 +117,7 @@ public final class RequestLog implements AutoCloseable {
     begin(record).end(Optional.of(record));
   }
 
-  /** The same for a request that clients poll; those with the same key are folded. */
+  /** Like {@link #add}, for polled requests: repeats with the same key share a record. */
   public synchronized void addFolded(String key, RequestRecord record) {
     if (spool().isEmpty()) {
       return;
@@ -144,7 +143,7 @@ public final class RequestLog implements AutoCloseable {
     countLater();
   }
 
-  /** Starts to send what waits, such as the records from before a restart. */
+  /** Starts sending the pending records, such as those from before a restart. */
   public synchronized void resume() {
     if (courier == null && !closed && waiting() > 0) {
       courier = Thread.ofVirtual().name("records").start(this::deliver);
@@ -208,7 +207,7 @@ public final class RequestLog implements AutoCloseable {
     notifyAll();
   }
 
-  /** Waits until the records so far are in the log, a new attempt fails, or the time is over. */
+  /** Waits until the pending records are in the log, a new attempt fails, or time runs out. */
   public synchronized void awaitDelivery(Duration limit) {
     long wanted = delivered + waiting();
     long before = attemptsBegun;
@@ -226,7 +225,7 @@ public final class RequestLog implements AutoCloseable {
     }
   }
 
-  /** What is wrong, for {@code skep health}; empty if records get into the log. */
+  /** Returns the problem for {@code skep health}; empty if records are stored and sent. */
   public synchronized Optional<String> trouble() {
     Spool its = spool().orElse(null);
     if (its == null) {
@@ -248,7 +247,7 @@ public final class RequestLog implements AutoCloseable {
         .map(why -> "Records of requests would be lost in a crash, as they are not stored: " + why);
   }
 
-  /** Stores the numbers of folded requests, and stops sending. */
+  /** Stores the counts of aggregated requests, and stops sending. */
   @Override
   public synchronized void close() {
     repeats.due(clock.instant().plus(Repeats.PERIOD)).forEach(this::add);

@@ -11,13 +11,13 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a node knows of one request. Its texts come from clients, so they are cut.
+ * A node's audit record of one API request. Texts are truncated because they come from clients.
  *
  * @param id unique among the node's records
- * @param request its method and path
- * @param served without the node, which the leader fills in
- * @param command null unless the request leads into a container
- * @param approved null unless a second person has agreed to it
+ * @param request the HTTP method and path
+ * @param served the event to log, without the node, which the leader fills in
+ * @param command the command run in a container; null for other requests
+ * @param approved null unless a second person approved the request
  */
 public record RequestRecord(
     String id,
@@ -48,7 +48,7 @@ public record RequestRecord(
             served.repeated());
   }
 
-  /** Cutting a list again leaves it as it is. */
+  /** Truncates the texts to a total of {@link #LONGEST_LIST} characters. Idempotent. */
   private static List<String> cut(List<String> texts) {
     List<String> kept = new ArrayList<>();
     int room = LONGEST_LIST;
@@ -61,7 +61,7 @@ public record RequestRecord(
     return List.copyOf(kept);
   }
 
-  /** Returns it as the record of so many requests. */
+  /** Returns a copy that stands for {@code count} repeated requests. */
   RequestRecord times(long count) {
     RequestServed it = served;
     return with(

@@ -25,14 +25,14 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The records that the leader has not confirmed, in memory and in a file to which each change is
- * appended as a line. A full or broken disk does not hold a request up: the records then stay in
- * memory. Not thread-safe.
+ * Holds the audit records that the leader has not confirmed, in memory and in a file to which each
+ * change is appended as a line. A full or broken disk does not block requests: the records then
+ * stay in memory only. Not thread-safe.
  */
 final class Spool {
   private static final Logger LOG = LoggerFactory.getLogger(Spool.class);
 
-  /** One of the fields is set. */
+  /** One change, with one field set: a request began or ended, or records were removed. */
   @JsonInclude(JsonInclude.Include.NON_NULL)
   private record Line(
       @Nullable RequestRecord begun, @Nullable RequestRecord ended, @Nullable List<String> gone) {}
@@ -46,10 +46,10 @@ final class Spool {
   private long fileBytes;
   private @Nullable String broken;
 
-  /** The record that counts lost ones, as long as no leader can have seen it. */
+  /** Counts the records dropped while full; updated only until it is handed out to be sent. */
   private @Nullable RequestRecord loss;
 
-  /** Reads the file. Requests that were open when the daemon ended have no known outcome. */
+  /** Loads the file. Requests that were open when the daemon stopped get no outcome. */
   Spool(Path file, long mostBytes) {
     this.file = file;
     this.mostBytes = mostBytes;
@@ -73,7 +73,7 @@ final class Spool {
     }
   }
 
-  /** Has a record on the disk before its request is carried out; false if there is no room. */
+  /** Syncs a record to disk before its request runs; returns false if the spool is full. */
   boolean begin(RequestRecord record) {
     if (isFull()) {
       loss =
@@ -99,12 +99,12 @@ final class Spool {
         null);
   }
 
-  /** Puts a record that has begun behind those that wait. */
+  /** Completes a record and queues it for sending. */
   void end(RequestRecord record) {
     write(new Line(null, record, null), false);
   }
 
-  /** Returns the oldest of the records that wait. */
+  /** Returns the oldest queued records, without removing them. */
   List<RequestRecord> next(int most) {
     List<RequestRecord> next = ended.values().stream().limit(most).toList();
     if (loss != null && next.contains(loss)) {
@@ -113,7 +113,6 @@ final class Spool {
     return next;
   }
 
-  /** Forgets records. */
   void remove(List<RequestRecord> records) {
     write(new Line(null, null, records.stream().map(RequestRecord::id).toList()), false);
   }
@@ -126,7 +125,7 @@ final class Spool {
     return bytes >= mostBytes;
   }
 
-  /** Why the file lacks records; empty if it has all. */
+  /** Returns the I/O error that left records out of the file; empty if it has them all. */
   Optional<String> broken() {
     return Optional.ofNullable(broken);
   }
@@ -180,7 +179,7 @@ final class Spool {
     if (all.size() == 0) {
       Files.deleteIfExists(file);
     } else if (Files.isDirectory(Directories.parent(file))) {
-      // Without the directory, the node has left its swarm.
+      // If the directory is missing, the node has left its swarm.
       AtomicFile.replace(file, all.toByteArray(), AtomicFile.PRIVATE);
     }
     fileBytes = all.size();

@@ -1,4 +1,4 @@
-/** Keeps a node's records of requests until the leader has written them to the log. */
+/** Buffers a node's audit records of API requests until the leader has logged them. */
 @NullMarked
 package io.skep.audit.record;
 

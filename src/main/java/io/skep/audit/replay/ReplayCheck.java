@@ -19,18 +19,18 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Checks in the background that the log gives the state that this manager has. After a checkpoint
- * was written, applies the events since the one before it, and compares the result with the view.
- * Then compares the view with that of the leader.
+ * Checks in the background that replaying the event log reproduces this manager's view (its
+ * in-memory swarm state). After a checkpoint is written, replays the events since the previous
+ * checkpoint and compares the result with the view. Then compares the view with the leader's.
  *
- * <p>Takes at most a fifth of one core while it runs, and a hundredth over time: in busy swarms not
- * every checkpoint is checked. Thread-safe.
+ * <p>Uses at most a fifth of one core while it runs, and a hundredth over time, so busy swarms skip
+ * some checkpoints. Thread-safe.
  */
 public final class ReplayCheck implements ViewCheckpoints.Listener, AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(ReplayCheck.class);
   private static final int PAGE = 500;
 
-  /** The pause after a page, as a multiple of the time that it took. */
+  /** The pause after a page of events, as a multiple of the time that the page took. */
   private static final int PAGE_PAUSE = 4;
 
   /** The pause after a check, as a multiple of its duration. */
@@ -48,11 +48,10 @@ public final class ReplayCheck implements ViewCheckpoints.Listener, AutoCloseabl
   private volatile Status status = new Status(0, 0, 0, Duration.ZERO, Optional.empty());
 
   /**
-   * The results since this manager's start.
+   * The results since this manager started.
    *
-   * @param checks the number of checks
-   * @param compared how many of them included a comparison with the leader
-   * @param events the number of events that were applied again
+   * @param compared how many of the checks included a comparison with the leader
+   * @param events the number of replayed events
    * @param taken the duration of all checks, without pauses
    * @param difference describes the first difference found; empty if there was none
    */
@@ -60,9 +59,9 @@ public final class ReplayCheck implements ViewCheckpoints.Listener, AutoCloseabl
       long checks, long compared, long events, Duration taken, Optional<String> difference) {}
 
   /**
-   * Creates a check of these checkpoints. Nothing runs before the next one is written.
+   * Creates the check. Nothing runs until the next checkpoint is written.
    *
-   * @param leader returns the digest of the leader's view after an event; empty if this manager
+   * @param leader returns the digest of the leader's view at an event index; empty if this manager
    *     leads, or if the leader does not respond. May block.
    */
   public ReplayCheck(
@@ -102,7 +101,7 @@ public final class ReplayCheck implements ViewCheckpoints.Listener, AutoCloseabl
   private void check(long before, SwarmView view) throws InterruptedException {
     SwarmView replayed = before == 0 ? SwarmView.empty() : checkpoints.read(before);
     if (replayed.index() != before) {
-      return; // was deleted in the meantime
+      return; // The previous checkpoint has been deleted.
     }
     long taken = 0;
     while (replayed.index() < view.index()) {
@@ -112,7 +111,7 @@ public final class ReplayCheck implements ViewCheckpoints.Listener, AutoCloseabl
               .filter(event -> event.index() <= view.index())
               .toList();
       if (page.isEmpty()) {
-        return; // the events were removed in the meantime
+        return; // The events have been removed.
       }
       replayed = replayed.applyAll(page);
       long spent = System.nanoTime() - begun;
@@ -120,7 +119,7 @@ public final class ReplayCheck implements ViewCheckpoints.Listener, AutoCloseabl
       Thread.sleep(Duration.ofNanos(spent * PAGE_PAUSE));
     }
     if (replayed.horizon().isAhead()) {
-      return; // the retention has removed some of the events
+      return; // History retention has removed some of the events.
     }
     boolean same = replayed.equals(view);
     Optional<ViewDigest> theirs = same ? leader.apply(view.index()) : Optional.empty();
@@ -139,7 +138,7 @@ public final class ReplayCheck implements ViewCheckpoints.Listener, AutoCloseabl
             last.difference().or(() -> found));
   }
 
-  /** Describes what differs, and deletes the checkpoints that contain it. */
+  /** Deletes the checkpoints that contain the mismatch, and returns its description. */
   private String differs(long before, SwarmView replayed, SwarmView view) {
     checkpoints.forgetAfter(before);
     String parts = parts(ViewDigest.of(replayed), ViewDigest.of(view));
@@ -171,7 +170,7 @@ public final class ReplayCheck implements ViewCheckpoints.Listener, AutoCloseabl
     return String.join(", ", one.differences(other));
   }
 
-  /** Ends a check that is running. */
+  /** Interrupts a running check. */
   @Override
   public void close() {
     worker.shutdownNow();

@@ -1,4 +1,4 @@
-/** Checks that a replay of the log gives the view that a manager has. */
+/** Checks that replaying the event log reproduces a manager's in-memory state. */
 @NullMarked
 package io.skep.audit.replay;
 

@@ -50,10 +50,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Moves the oldest events to the archive, a piece at a time: it writes the piece and reads it back,
- * records the state after it, and only then removes the events. If the process ends in between, the
- * next leader writes the piece again or finishes the removal. Blocks, and is used by one thread of
- * the leader.
+ * Moves the oldest events to the archive, one piece (a file with a range of events) at a time.
+ * Writes the piece and reads it back, records the swarm's state at its last event, and only then
+ * removes the events from the log. After a crash in between, the next leader rewrites the piece or
+ * finishes the removal. Blocks, and is used by one thread of the leader.
  */
 public final class HistoryArchiver {
   private static final Logger LOG = LoggerFactory.getLogger(HistoryArchiver.class);
@@ -71,25 +71,21 @@ public final class HistoryArchiver {
   private final InstantSource clock;
   private final Pace pace;
 
-  /** How many events up to the end of the archive the log still has. */
+  /** How many archived events are still in the log. */
   private long kept;
 
-  /** A piece that was read back but not recorded, so that a failure does not write many. */
+  /** The last piece written and verified, so that a retry reuses it instead of adding one. */
   private @Nullable Piece written;
 
   /**
-   * What the archive needs of this manager.
+   * The archiver's dependencies on this manager.
    *
-   * @param dataDir must not contain the archive
-   * @param hasTrail whether the audit trail reads the log, like a subscriber of unknown position
+   * @param tree the Merkle tree over the events
+   * @param dataDir the data directory, which must not contain the archive
+   * @param hasTrail whether the audit trail reads the log, like a subscriber at an unknown position
    */
   public record Local(CompletionStage<EventTree> tree, Path dataDir, boolean hasTrail) {}
 
-  /**
-   * Creates it for the leader.
-   *
-   * @param recorder writes an event
-   */
   public HistoryArchiver(
       SwarmJournal journal,
       LiveView view,
@@ -109,7 +105,7 @@ public final class HistoryArchiver {
     this.pace = pace;
   }
 
-  /** Removes the events that are recorded as archived; the state is read from that record. */
+  /** Removes the events recorded as archived, except those that {@link KeptEvents} retains. */
   public void finish() {
     long index = view.current().horizon().archived();
     if (index == 0) {
@@ -142,9 +138,9 @@ public final class HistoryArchiver {
   }
 
   /**
-   * Moves the next piece, if it is time; returns whether it has.
+   * Archives the next piece if one is due, and returns whether it did.
    *
-   * @throws IOException with what keeps this manager from using the archive, even if nothing is due
+   * @throws IOException if this manager cannot use the archive, even if no piece is due
    */
   public boolean advance(ArchiveWriter archive) throws IOException {
     SwarmView now = view.current();
@@ -175,7 +171,10 @@ public final class HistoryArchiver {
     return true;
   }
 
-  /** A swarm that was restored as a separate one must not write into the old one's archive. */
+  /**
+   * Returns the archive's owner ID. A swarm restored as a separate copy gets its own ID, so that it
+   * cannot write into the original's archive.
+   */
   private static String owner(SwarmView now) {
     Versioned<Cluster> cluster = Objects.requireNonNull(now.cluster());
     return cluster.value().id() + (now.separatedAfter() == 0 ? "" : "-" + now.separatedAfter());
@@ -210,7 +209,10 @@ public final class HistoryArchiver {
             .orElse(from));
   }
 
-  /** Events wait for their subscribers, but no longer than for a request's key. */
+  /**
+   * Returns the last index that may be archived. Events wait until all subscribers have read them,
+   * but no longer than idempotency keys are remembered.
+   */
   private long allowed(SwarmView now, Instant time) {
     long read =
         local.hasTrail()
@@ -237,7 +239,7 @@ public final class HistoryArchiver {
     }
   }
 
-  /** Returns the state after an event, once it is certain that it can be read again. */
+  /** Returns the state at event {@code last}, checked to survive a serialization round trip. */
   private ArchivedState state(SignedTree tree, long last, Optional<ArchiveRecord> before)
       throws IOException {
     SwarmView then = view.at(last, after -> pace.rested(() -> history.after(after, PAGE)));

@@ -36,27 +36,27 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Moves the horizon of the history: before it, only objects that still exist keep their events, and
- * services lose their {@linkplain ReplacedUpdates old runs and scalings}.
+ * Advances the horizon, the event from which the history is complete. Earlier events are emptied
+ * (lose their content) if their object no longer exists, or if they are {@linkplain ReplacedUpdates
+ * superseded job runs and scalings}.
  *
- * <p>It records the new horizon first, and then removes the content of the events. If the process
- * ends in between, the next leader continues. Blocks, and is used by one thread of the leader.
+ * <p>Records the new horizon first, and then empties the events. After a crash in between, the next
+ * leader continues. Blocks, and is used by one thread of the leader.
  */
 public final class HistoryRetention {
   private static final Logger LOG = LoggerFactory.getLogger(HistoryRetention.class);
   private static final String HORIZONS = EntityKind.HISTORY.persistenceId(HistoryRemoved.ID);
   private static final int PAGE = 1_000;
 
-  /** How many events a horizon may pass at once, which limits the memory that is needed. */
+  /** How many events the horizon may advance in one step, which limits memory use. */
   private static final int LONGEST_STEP = 50_000;
 
-  /** Fewer events are not worth a new horizon, unless they are much too old. */
+  /** The horizon does not advance by fewer events, unless they are 10% over the maximum age. */
   private static final int WORTH_A_HORIZON = 10_000;
 
-  /** How many objects are emptied at the same time. */
   private static final int TOGETHER = 100;
 
-  /** Each takes some ten bytes in the event of the horizon, which must fit into a Raft entry. */
+  /** In units of about ten bytes. The horizon's event must fit into a Raft entry. */
   private static final long MOST_NUMBERS = 200_000;
 
   private final SwarmJournal journal;
@@ -68,14 +68,9 @@ public final class HistoryRetention {
   private final InstantSource clock;
   private final Pace pace;
 
-  /** Up to which event there is nothing to remove, though the horizon is earlier. */
+  /** The index up to which a search found nothing to remove; may be past the horizon. */
   private long searched;
 
-  /**
-   * Creates it for the leader.
-   *
-   * @param recorder writes the event of a new horizon
-   */
   public HistoryRetention(
       SwarmJournal journal,
       LiveView view,
@@ -93,7 +88,7 @@ public final class HistoryRetention {
     this.pace = pace;
   }
 
-  /** Removes what an earlier leader recorded as removed, but may not have finished. */
+  /** Completes the removal that a previous leader recorded but may not have finished. */
   void finish() {
     List<StoredEvent> horizons = log.readEntity(HORIZONS);
     if (!horizons.isEmpty()
@@ -103,7 +98,7 @@ public final class HistoryRetention {
     }
   }
 
-  /** Removes the content of events, and of the records of earlier horizons. */
+  /** Empties the removable events, and the events that recorded earlier horizons. */
   private void finish(Removable removable, HistoryRemoved removed) {
     empty(removable.gone(), removed.index());
     removable.replaced().forEach(this::emptyEach);
@@ -111,7 +106,7 @@ public final class HistoryRetention {
     journal.empty(HORIZONS, newest - 1).toCompletableFuture().join();
   }
 
-  /** Moves the horizon on, if it is time. Returns whether it must move on at once. */
+  /** Advances the horizon if due. Returns whether to call again immediately. */
   public boolean advance() {
     Horizon horizon = view.current().horizon();
     long from = Math.max(horizon.index(), searched);
@@ -143,7 +138,7 @@ public final class HistoryRetention {
     return true;
   }
 
-  /** Returns the last event that is too old or too much; 0 for none. */
+  /** Returns the index of the last event beyond the age or size limit; 0 for none. */
   private long due(long from) {
     Instant now = clock.instant();
     long last = view.current().index();
@@ -179,14 +174,14 @@ public final class HistoryRetention {
   }
 
   /**
-   * What a horizon removes.
+   * The events that a new horizon empties.
    *
-   * @param gone the objects that lose all their events
-   * @param replaced the indexes of single events, by the service that goes on
+   * @param gone the persistence IDs of removed objects, which lose all their events
+   * @param replaced the indexes of superseded updates, by the persistence ID of their service
    */
   private record Removable(Set<String> gone, Map<String, List<Long>> replaced) {}
 
-  /** Looks through the events after an index, up to the view at the horizon. */
+  /** Finds the removable events after index {@code from}, up to the index of the view. */
   private Removable removable(long from, SwarmView then) {
     ReplacedUpdates replaced = new ReplacedUpdates(log);
     Set<String> gone = new LinkedHashSet<>();
@@ -202,7 +197,7 @@ public final class HistoryRetention {
             replaced.add(event);
           }
         } else if (ofService || !event.isEmptied()) {
-          gone.add(id); // A service is emptied in several writes, of which some may be left.
+          gone.add(id); // A service is emptied in several writes, so it may be only partly emptied.
         }
       }
       pace.rest(begun);
@@ -220,8 +215,8 @@ public final class HistoryRetention {
   }
 
   /**
-   * Returns how many events an object loses: all that have their content, or none. A request whose
-   * key was used again after the horizon keeps them.
+   * Counts the object's events that still have content. Returns 0 if any is after {@code until}, as
+   * for a request whose idempotency key was reused after the horizon.
    */
   private long losing(String persistenceId, long until) {
     var indexes =
@@ -232,7 +227,7 @@ public final class HistoryRetention {
     return indexes.getMax() > until ? 0 : indexes.getCount();
   }
 
-  /** Writes an event of the retention, and returns when the view has it. */
+  /** Writes a retention event, and returns once the view has applied it. */
   static void record(
       BiFunction<HistoryEvent, Meta, CompletionStage<CommandResult>> recorder,
       HistoryEvent removed,

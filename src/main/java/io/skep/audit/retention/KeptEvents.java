@@ -17,15 +17,14 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * Chooses the events that stay on the managers although the archive has them, so that the objects
- * that exist keep their names, recent revisions and causes. Their number depends on the size of the
- * swarm, and not on its age.
+ * Selects the archived events that also stay in the managers' log, so that existing objects keep
+ * their names, recent revisions and causes. Their number depends on the size of the swarm, not on
+ * its age.
  */
 public final class KeptEvents {
-  /** How many of an object's latest events stay, besides its first one. */
   public static final int LATEST = 100;
 
-  /** For so long an entity may still be in memory, and must not lose its sequence number. */
+  /** How long an entity may stay in memory, and so must not lose its sequence number. */
   private static final Duration IN_MEMORY = Duration.ofMinutes(10);
 
   private final SwarmView view;
@@ -35,13 +34,14 @@ public final class KeptEvents {
   private final Set<Long> kept = new HashSet<>();
   private final Map<String, Deque<Long>> recent = new HashMap<>();
 
-  /** A node's state has several parts, and each needs the event that explains it. */
+  /** Each node's last event of each type, because each type explains a part of its state. */
   private final Map<String, Long> lastOfType = new HashMap<>();
 
   /**
-   * Creates it for the events up to a view.
+   * Creates a selection for the events up to the view's index.
    *
-   * @param keyMemory how long requests with an idempotency key are needed
+   * @param keyMemory how long requests with an idempotency key are remembered
+   * @param latest how many of an object's latest events stay, besides its first
    */
   public KeptEvents(SwarmView view, Instant now, Duration keyMemory, int latest) {
     this.view = view;
@@ -50,7 +50,7 @@ public final class KeptEvents {
     this.latest = latest;
   }
 
-  /** Takes the next event, without reading its content. */
+  /** Considers the next event, without reading its content. */
   public void add(StoredEvent event) {
     String entity = event.persistenceId();
     EntityKind kind = EntityKind.of(entity);

@@ -13,8 +13,9 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Removes the content of refused commands that are too old or too many. The state of the swarm does
- * not depend on them, so this does not move the horizon. Blocks, and is used by one thread.
+ * Removes the content of the events of refused commands beyond the age or count limit. The swarm's
+ * state does not depend on them, so past states can still be restored. Blocks, and is used by one
+ * thread.
  */
 final class RefusalRetention {
   private static final int PAGE = 1_000;
@@ -27,7 +28,7 @@ final class RefusalRetention {
   private final InstantSource clock;
   private final Pace pace;
 
-  /** The indexes of refused commands that have their content, the oldest first. */
+  /** The indexes of the refusals that still have their content, oldest first. */
   private final Deque<Long> kept = new ArrayDeque<>();
 
   private long read;
@@ -41,7 +42,7 @@ final class RefusalRetention {
     this.pace = pace;
   }
 
-  /** Reads the new events, the first time all of them, and removes what is due. */
+  /** Reads the new events (all, on the first call) and empties the excess refusals. */
   void trim() {
     for (List<StoredEvent> page = next(); !page.isEmpty(); page = next()) {
       for (StoredEvent event : page) {
@@ -83,6 +84,6 @@ final class RefusalRetention {
         || (!kept.isEmpty()
             && log.get(kept.element())
                 .map(event -> event.writtenAt().isBefore(oldest))
-                .orElse(true)); // It is in the archive.
+                .orElse(true)); // A missing event has moved to the archive.
   }
 }

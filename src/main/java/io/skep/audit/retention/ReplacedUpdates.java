@@ -14,15 +14,15 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Finds the runs and scalings of living services that their state does not depend on: those whose
- * next event is of the same kind. So the last one of each series stays, and with it the revision
- * that a rollback returns to. Updates without a mark stay too, as later revisions are counted from
- * them.
+ * Finds superseded updates of existing services: scheduled job runs and automatic scalings whose
+ * next event is of the same kind. The service's state does not depend on them. The last of each
+ * series stays, and with it the revision that a rollback returns to. Updates that are not marked
+ * {@link Automatic} stay too, because later revisions are counted from them.
  */
 final class ReplacedUpdates {
   private final EventLog log;
 
-  /** For each service so far, its last event with content if that is a run or a scaling. */
+  /** Each service's latest event with content, if that is a run or a scaling. */
   private final Map<String, Optional<Update>> last = new HashMap<>();
 
   private final Map<String, List<Long>> found = new LinkedHashMap<>();
@@ -33,7 +33,7 @@ final class ReplacedUpdates {
     this.log = log;
   }
 
-  /** Takes the next event of a living service. It may be emptied, if this has been begun before. */
+  /** Adds an existing service's next event, which an interrupted pass may have emptied. */
   void add(StoredEvent event) {
     String service = event.persistenceId();
     Optional<Update> now = update(event);
@@ -51,17 +51,18 @@ final class ReplacedUpdates {
     last.put(service, now);
   }
 
-  /** Returns the indexes of the replaced updates, by the persistence id of their service. */
+  /** Returns the indexes of the superseded updates, by their service's persistence ID. */
   Map<String, List<Long>> found() {
     return found;
   }
 
-  /** Looks at the event that an earlier horizon had to keep, as it was the last one then. */
+  /** Returns the preceding run or scaling, which an earlier pass kept as the then latest. */
   private Optional<Update> before(StoredEvent event) {
     long number = event.sequenceNr() - 1;
     return log.streamEntity(event.persistenceId(), number, number)
         .findFirst()
-        .flatMap(earlier -> log.get(earlier.index())) // The log is emptied after the entity's rows.
+        // Read from the log, which is emptied after the entity's rows.
+        .flatMap(earlier -> log.get(earlier.index()))
         .flatMap(ReplacedUpdates::update);
   }
 

@@ -27,13 +27,13 @@ import java.util.function.BooleanSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Removes or archives old history on the leader, and works a fifth of the time at most. */
+/** Archives or removes old events on the leader, working at most a fifth of the time. */
 public final class Retention {
   private static final Logger LOG = LoggerFactory.getLogger(Retention.class);
   private static final int REST = 4;
   private static final String WAITS = "no history is archived or removed: ";
 
-  /** How often a complete archive is listed between pieces, which a bucket charges for. */
+  /** How often to list a complete archive between writes, because buckets charge for it. */
   private static final Duration LISTING = Duration.ofMinutes(5);
 
   private final LiveView view;
@@ -44,17 +44,17 @@ public final class Retention {
   private final RetentionSettings settings;
   private final boolean canArchive;
 
-  /** Whether what an earlier leader or an interrupted round has begun is done. */
+  /** Whether the work left by a previous leader or an interrupted round is done. */
   private volatile boolean finished;
 
   private volatile Optional<String> logged = Optional.empty();
   private volatile long nextListing = System.nanoTime();
 
   /**
-   * Creates it for one term.
+   * Creates the retention for one term of leadership.
    *
-   * @param ended whether the work must end. Writes under way are not awaited; the next leader
-   *     finishes what was begun
+   * @param ended whether the work must stop. Pending writes are not awaited, because the next
+   *     leader finishes them.
    */
   public Retention(
       SwarmJournal journal,
@@ -75,7 +75,7 @@ public final class Retention {
     this.refusals = new RefusalRetention(journal, settings, clock, this::rest);
   }
 
-  /** Removes all that is due; blocks. Returns what has interrupted it, if anything has. */
+  /** Archives or removes all that is due; blocks. Returns the problem that stopped it. */
   public Optional<String> round() {
     Optional<String> obstacle = attempt();
     if (!obstacle.equals(logged)) {
@@ -122,7 +122,10 @@ public final class Retention {
     return System.nanoTime() - nextListing < 0 ? Optional.empty() : missing(archive.directory());
   }
 
-  /** Missing pieces do not stop the archive, as the disks of the managers would fill up. */
+  /**
+   * Describes a missing or empty piece (file) of the archive. Such a gap is reported but does not
+   * stop archiving, because the managers' disks would fill up.
+   */
   private Optional<String> missing(Path directory) throws IOException {
     Archive archive = Archive.at(directory, List.of());
     Optional<Piece> empty = archive.firstEmpty();
@@ -141,7 +144,10 @@ public final class Retention {
                 .formatted(directory, events));
   }
 
-  /** A manager that only lacks the setting must not empty what the others would archive. */
+  /**
+   * Empties old events, unless the swarm has an archive and this manager merely lacks the setting,
+   * because the other managers would archive those events.
+   */
   private Optional<String> remove() {
     if (view.current().horizon().archived() > 0 && !settings.endsArchive()) {
       return Optional.of(
@@ -161,7 +167,7 @@ public final class Retention {
         cause instanceof AccessDeniedException
             ? cause.getMessage() + ": Permission denied"
             : String.valueOf(cause.getMessage());
-    // Each attempt writes a file of another name, which would make it a new obstacle.
+    // Strip the temporary file name, which would make each attempt look like a new problem.
     words = words.replaceAll("/[^/ ]*\\.age\\.[0-9a-f-]{36}\\.new", "");
     if (words.equals("No space left on device")) {
       return settings.archive().map(archive -> archive.directory() + ": ").orElse("") + words;

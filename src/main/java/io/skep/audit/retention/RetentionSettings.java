@@ -7,16 +7,15 @@ import java.time.Duration;
 import java.util.Optional;
 
 /**
- * How long the history of objects that are gone is kept. Settings of {@code skep.retention}.
+ * The settings under {@code skep.retention}: how long the events of removed objects are kept.
  *
- * @param age events of removed objects lose their content when they are older; empty for never
- * @param bytes the size of the stored events above which the oldest lose it; empty for no limit
- * @param refusedAge the same as {@code age}, for refused commands
+ * @param age the age at which events of removed objects lose their content; empty for never
+ * @param bytes the log size above which the oldest events lose their content; empty for no limit
+ * @param refusedAge like {@code age}, for refused commands
  * @param refusedCount how many refused commands keep their content
- * @param keyMemory how long requests with an idempotency key are needed; no younger event is
- *     removed
- * @param archive where old events go, in place of losing their content; empty for nowhere
- * @param endsArchive whether the archive is turned off, and not just unset
+ * @param keyMemory how long idempotency keys are remembered; no younger event is removed
+ * @param archive where old events go instead of losing their content; empty for no archive
+ * @param endsArchive whether the archive is explicitly {@code off}, not just unset
  */
 public record RetentionSettings(
     Optional<Duration> age,
@@ -28,10 +27,9 @@ public record RetentionSettings(
     boolean endsArchive) {
   private static final String OFF = "off";
 
-  /** The size of a log with an archive and no limit; nearly a million events. */
+  /** The log size limit if only an archive is configured; nearly a million events. */
   private static final long USUAL_BYTES = 256 << 20;
 
-  /** Settings without an archive. */
   public RetentionSettings(
       Optional<Duration> age,
       Optional<Long> bytes,

@@ -1,4 +1,4 @@
-/** Removes the history that is older than the settings keep. */
+/** Archives or removes the events that exceed the configured age or size. */
 @NullMarked
 package io.skep.audit.retention;
 

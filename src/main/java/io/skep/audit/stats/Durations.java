@@ -5,8 +5,8 @@ import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Durations with their median and maximum. Of more than {@link #MOST}, the median is that of an
- * even selection, as a task that fails every few seconds makes 100,000 a week.
+ * Collects durations for their median and maximum. Beyond {@link #MOST} values, the median is that
+ * of an evenly spaced sample, because a task that fails every few seconds adds 100,000 a week.
  */
 final class Durations {
   static final int MOST = 1024;
@@ -31,7 +31,7 @@ final class Durations {
     millis[kept++] = duration;
   }
 
-  /** Drops every other duration. */
+  /** Drops every other sample, and doubles the sampling stride. */
   private void thin() {
     kept /= 2;
     for (int i = 0; i < kept; i++) {

@@ -20,32 +20,27 @@ import java.util.SplittableRandom;
 import java.util.random.RandomGenerator;
 
 /**
- * How fast the log has grown in the last hour. It is estimated from a sample of the log itself, so
- * it is known right after a start.
+ * How fast the event log has grown in the last hour. Estimated from a sample of the log itself, so
+ * that it is known right after a start.
  *
- * @param measured the time that the figures are from
- * @param writer the service whose own events and those of its tasks take the most space
+ * @param measured the time span that the figures cover
+ * @param writer the service whose own events and task events take the most space
  */
 public record LogGrowth(
     Duration measured, double eventsPerSecond, double bytesPerSecond, Optional<Writer> writer) {
-  /** That of a log that does not grow. */
   public static final LogGrowth NONE = new LogGrowth(Duration.ZERO, 0, 0, Optional.empty());
 
   private static final Duration LONGEST = Duration.ofHours(1);
   private static final Duration SHORTEST = Duration.ofMinutes(1);
   private static final int SAMPLES = 500;
 
-  /** What a manager stores of an event besides its payload, its type and the name of its entity. */
+  /** The bytes stored per event besides its payload, its type and the name of its entity. */
   private static final int OVERHEAD = 150;
 
-  /**
-   * A service.
-   *
-   * @param share of the growth, from 0 to 1
-   */
+  /** A service and its share of the growth, from 0 to 1. */
   public record Writer(String service, double share) {}
 
-  /** Reads some hundred events from disk. */
+  /** Estimates the growth; reads up to {@link #SAMPLES} events from disk. */
   public static LogGrowth of(EventLog log, Instant now) {
     long last = log.lastIndex();
     EventHistory history = new EventHistory(log);
@@ -60,7 +55,7 @@ public record LogGrowth(
     long count = last - from;
     int samples = (int) Math.min(count, SAMPLES);
     Map<String, Long> byService = new HashMap<>();
-    // Even steps could fall in with the period of a loop.
+    // Sample at random, because even steps could coincide with the period of a restart loop.
     RandomGenerator random = new SplittableRandom(last);
     long bytes = 0;
     for (int sample = 0; sample < samples; sample++) {

@@ -19,34 +19,28 @@ import java.util.Optional;
 import java.util.function.Predicate;
 
 /**
- * Whole weeks, of which the last may not be over, and the first may be known only in part.
+ * The time range of service statistics: whole weeks, of which the last may still be running and the
+ * first may be cut short by history retention.
  *
- * @param start a Monday, 00:00 UTC, or the horizon of the history
- * @param end the first moment that does not count any more
+ * @param start a Monday, 00:00 UTC, or the time from which the history is complete
+ * @param end exclusive
  */
 public record Period(Instant start, Instant end) {
   private static final Duration WEEK = Duration.ofDays(7);
-
-  /** How far the clocks of managers may be apart. */
   private static final Duration APART = Duration.ofMinutes(1);
 
-  /**
-   * Returns the weeks from one moment to another.
-   *
-   * @param now the end of a week that is not over
-   */
+  /** Returns the weeks that cover {@code since} to {@code until}, cut off at {@code now}. */
   public static Period of(Instant since, Instant until, Instant now) {
     Instant end = monday(until).plus(WEEK);
     return new Period(monday(since), end.isAfter(now) ? now : end);
   }
 
-  /** Returns the part whose events are kept; it is empty if the horizon is after its end. */
+  /** Returns the part after the horizon, where the history is complete; may be empty. */
   public Period after(Horizon horizon) {
     Instant kept = horizon.time().isAfter(end) ? end : horizon.time();
     return kept.isAfter(start) ? new Period(kept, end) : this;
   }
 
-  /** Returns the start of the week of this time. */
   static Instant monday(Instant time) {
     return LocalDate.ofInstant(time, ZoneOffset.UTC)
         .with(TemporalAdjusters.previousOrSame(DayOfWeek.MONDAY))
@@ -55,11 +49,11 @@ public record Period(Instant start, Instant end) {
   }
 
   /**
-   * Reads the events of this period, and returns how well services ran. The longer the period, the
-   * longer this takes.
+   * Reads the events of this period, and returns the statistics by service and week. The longer the
+   * period, the longer this takes.
    *
-   * @param service the name or id of the only service to look at; empty for all
-   * @param visible a service exists for the client only while its spec passes this
+   * @param service the name or ID of the only service to include; empty for all
+   * @param visible a service counts only while its spec passes this test of the client's access
    */
   public List<ServiceWeek> read(
       EventHistory history,
@@ -77,7 +71,7 @@ public record Period(Instant start, Instant end) {
     return statistics.end();
   }
 
-  /** Returns the times from the last event of a backup to its restore, which no event covers. */
+  /** Returns the gaps from the last event of a backup to its restore, which no event covers. */
   private static List<Period> unknown(EventHistory history) {
     return Restores.in(history)
         .flatMap(

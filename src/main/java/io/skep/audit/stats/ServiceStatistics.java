@@ -29,8 +29,8 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Computes how well services ran, week by week, in one pass over the events of a period. Keeps only
- * the present services, tasks and nodes in memory, and the sums.
+ * Computes weekly availability statistics of services in one pass over the events of a period.
+ * Holds only the current services, tasks and nodes in memory, and the sums.
  *
  * <p>A task counts as running as in {@code docker service ls}: it runs, should do so, and its node
  * is not down. A global service should run on each node that is not down, where it has a task that
@@ -45,11 +45,12 @@ public final class ServiceStatistics {
   private final Map<NodeId, TrackedNode> nodes = new HashMap<>();
 
   /**
-   * Begins a period. A service exists for the client only while its spec is visible.
+   * Begins a period.
    *
-   * @param before the view at its start, or somewhat earlier
-   * @param unknown times of which the log knows nothing, and which do not count
-   * @param service the name or id of the only service that counts; empty for all
+   * @param before the view at the period's start, or somewhat earlier
+   * @param unknown time ranges that the log does not cover, which do not count
+   * @param service the name or ID of the only service to include; empty for all
+   * @param visible a service counts only while its spec passes this test of the client's access
    */
   public ServiceStatistics(
       SwarmView before,
@@ -65,7 +66,7 @@ public final class ServiceStatistics {
     before.tasks().entrySet().stream()
         .sorted(Comparator.comparingLong(task -> task.getValue().createdIndex()))
         .forEach(task -> begin(task.getKey(), task.getValue()));
-    // Whatever is missing now was lost before the period.
+    // Tasks that are already missing count as a failure from before the period.
     services.values().forEach(known -> known.settle(weeks.start() - 1, true));
   }
 
@@ -92,7 +93,7 @@ public final class ServiceStatistics {
     return asked.filter(name -> !name.equals(id) && !name.equals(spec.name())).isEmpty();
   }
 
-  /** Whether the event may matter. Others need not be read from the log. */
+  /** Whether the event may affect the statistics. Others need not be read from the log. */
   public boolean concerns(StoredEvent event) {
     return switch (EntityKind.of(event.persistenceId())) {
       case NODE -> true;
@@ -121,7 +122,6 @@ public final class ServiceStatistics {
     return event.persistenceId().substring(event.persistenceId().indexOf('|') + 1);
   }
 
-  /** Adds the next event of the log. */
   public void next(LoggedEvent logged) {
     long time = logged.recorded().meta().time().toEpochMilli();
     switch (logged.recorded().event()) {
@@ -227,7 +227,8 @@ public final class ServiceStatistics {
         task.observe(changed.status());
         failure = task.desired.isWanted() && task.hasFailed();
         if (task.isPeriodicRun()) {
-          task.service.recover(time); // Its tasks may never run all at once.
+          // A completed run counts as recovery, because periodic tasks may never all run at once.
+          task.service.recover(time);
         }
       }
       case TaskEvent.TaskDesired desired -> task.desired = desired.desired();
@@ -254,7 +255,7 @@ public final class ServiceStatistics {
     service.settle(time, false);
   }
 
-  /** Whether the replaced task failed or lost its node. Null if it was removed since. */
+  /** Whether the replaced task failed or lost its node; true if it is null (removed since). */
   private boolean isRestart(@Nullable TrackedTask replaced) {
     return replaced == null
         || replaced.hasFailed()

@@ -1,4 +1,4 @@
 package io.skep.audit.stats;
 
-/** What the statistics need to know of a node. */
+/** The state of a node, as far as service statistics depend on it. */
 record TrackedNode(boolean isDown, boolean isDrained) {}

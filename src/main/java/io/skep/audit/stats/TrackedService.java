@@ -11,7 +11,7 @@ import java.util.Map;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/** Counts the tasks of a service, and adds up for how long they ran. */
+/** Counts a service's tasks, and adds its uptime, restarts and updates to the weekly sums. */
 final class TrackedService {
   private record Slot(long number, @Nullable NodeId node) {}
 
@@ -40,7 +40,6 @@ final class TrackedService {
     this.weeks = weeks;
   }
 
-  /** Changes the number of tasks that should run. */
   void specify(ServiceSpec spec) {
     this.spec = spec;
     isHidden = !visible.test(spec);
@@ -68,7 +67,6 @@ final class TrackedService {
     return new Slot(task.slot, spec.isGlobal() ? task.node : null);
   }
 
-  /** Replaces what a task counts as. */
   void count(TrackedTask task, TrackedTask.Counts now) {
     running += one(now.running()) - one(task.counts.running());
     finished += one(now.finished()) - one(task.counts.finished());
@@ -91,9 +89,10 @@ final class TrackedService {
   }
 
   /**
-   * Continues with the present numbers of tasks.
+   * Adds the time since the last change to the weekly sums if the task counts have changed, and
+   * tracks failure and recovery.
    *
-   * @param time when they changed, in milliseconds
+   * @param time when the counts changed, in epoch milliseconds
    * @param failure whether a failure changed them
    */
   void settle(long time, boolean failure) {
@@ -110,7 +109,7 @@ final class TrackedService {
     }
   }
 
-  /** Ends the time since a failure, if there was one. */
+  /** Records the recovery time if the service was failing. */
   void recover(long time) {
     if (failingSince != null && level.isWanted()) {
       weeks.at(name, failingSince).recoveries.add(Math.max(0, time - failingSince));
@@ -118,7 +117,7 @@ final class TrackedService {
     failingSince = null;
   }
 
-  /** Ends the period. */
+  /** Adds the time up to the end of the period. */
   void end() {
     weeks.spend(name, level, since, weeks.end());
     if (failingSince != null) {
@@ -130,7 +129,7 @@ final class TrackedService {
     weeks.at(name, time).restarts += one(!isHidden);
   }
 
-  /** Follows the progress of an update. Another update ends it without a result. */
+  /** Counts an update when it completes or fails; not if another update replaces it. */
   void updated(@Nullable UpdateStatus status, long time) {
     String state = status == null ? null : status.state();
     boolean failed = UpdateState.PAUSED.is(state) || UpdateState.ROLLBACK_STARTED.is(state);

@@ -10,9 +10,14 @@ import io.skep.model.spec.TaskState;
 import io.skep.model.spec.TaskStatus;
 import org.jspecify.annotations.Nullable;
 
-/** What the statistics need to know of a task. */
+/** The state of a task, as far as service statistics depend on it. */
 final class TrackedTask {
-  /** What a task counts as. */
+  /**
+   * Which of its service's counters include a task.
+   *
+   * @param finished it completed, and its restart policy expects that
+   * @param expected it counts as a desired task if the service is global
+   */
   record Counts(boolean running, boolean finished, boolean expected) {
     static final Counts NOTHING = new Counts(false, false, false);
   }
@@ -27,7 +32,7 @@ final class TrackedTask {
   /** Whether there is no newer task in the slot. */
   boolean newest = true;
 
-  /** What the service counts it as at present. */
+  /** How the service currently counts this task. */
   Counts counts = Counts.NOTHING;
 
   private final boolean mayFinish;
@@ -63,10 +68,7 @@ final class TrackedTask {
     outcome = TaskOutcome.of(status);
   }
 
-  /**
-   * Whether the service lost it unplanned. Unlike its health, statistics do not ask whose fault it
-   * was.
-   */
+  /** Whether the task ended unplanned. Unlike service health, this ignores who is at fault. */
   boolean hasFailed() {
     return switch (outcome) {
       case CRASHED, REJECTED, INTERRUPTED, NODE_LOST -> true;
@@ -76,9 +78,9 @@ final class TrackedTask {
   }
 
   /**
-   * Returns what the task counts as.
+   * Computes how the task counts.
    *
-   * @param where its node; null if it has none or the node was removed
+   * @param where the task's node; null if it has none or the node was removed
    */
   Counts counted(@Nullable TrackedNode where) {
     boolean reached = where != null && !where.isDown();

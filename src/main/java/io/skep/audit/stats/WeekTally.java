@@ -5,7 +5,7 @@ import java.time.Instant;
 import java.time.LocalDate;
 import org.jspecify.annotations.Nullable;
 
-/** The sums for one service and week; times in milliseconds. */
+/** The sums that become a {@link ServiceWeek}; times in milliseconds. */
 final class WeekTally {
   long wanted;
   long available;
@@ -20,7 +20,7 @@ final class WeekTally {
     return wanted <= 0 && restarts == 0 && updates == 0;
   }
 
-  /** Returns the result. The clocks of managers differ, so that a sum may be slightly negative. */
+  /** Clamps the times, because clock skew between managers can make a sum slightly negative. */
   ServiceWeek of(String service, LocalDate monday) {
     return new ServiceWeek(
         service,

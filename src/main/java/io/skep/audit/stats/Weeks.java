@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** The sums of all services for the weeks of a period. Weeks start on Monday, in UTC. */
+/** The weekly statistics of all services in a period. Weeks start on Monday, in UTC. */
 final class Weeks {
   private static final long WEEK = Duration.ofDays(7).toMillis();
 
@@ -18,7 +18,7 @@ final class Weeks {
   private final List<Period> unknown;
   private final Map<String, Map<Long, WeekTally>> tallies = new TreeMap<>();
 
-  /** Creates it for a period; what happened before or after it is ignored, as are unknown times. */
+  /** Creates empty sums. Time outside the period or inside one of the gaps is ignored. */
   Weeks(Period period, List<Period> unknown) {
     this.unknown = unknown;
     this.start = period.start().toEpochMilli();
@@ -33,7 +33,7 @@ final class Weeks {
     return end;
   }
 
-  /** Returns the sums for the week of this time. */
+  /** Returns the sums for the week of this time; a throwaway tally outside the period. */
   WeekTally at(String service, long time) {
     return time < start || time >= end
         ? new WeekTally()
@@ -47,8 +47,8 @@ final class Weeks {
   }
 
   /**
-   * Adds the time from one change of a service to the next. It is negative if the second was
-   * written by a manager whose clock is behind, so that the sum over all changes is right.
+   * Adds the time between two changes of a service's task counts. The time is negative if the
+   * second change was written by a manager whose clock is behind, so that the total is still right.
    */
   void spend(String service, Level level, long from, long to) {
     long first = Math.clamp(Math.min(from, to), start, end);
@@ -73,7 +73,6 @@ final class Weeks {
     return known;
   }
 
-  /** Returns the results, by service and week. */
   List<ServiceWeek> done() {
     List<ServiceWeek> done = new ArrayList<>();
     tallies.forEach(

@@ -1,4 +1,4 @@
-/** How well services ran, by week, computed from the events of the log. */
+/** Computes weekly availability statistics of services from the event log. */
 @NullMarked
 package io.skep.audit.stats;
 

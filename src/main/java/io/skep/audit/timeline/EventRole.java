@@ -32,7 +32,7 @@ import java.util.stream.Stream;
 
 /** What an event means to somebody who looks for the cause of an incident. */
 public enum EventRole {
-  /** A person or a pipeline has asked for it. */
+  /** A person or a pipeline requested the change. */
   ACTION,
   FAILURE,
   /** A deployment has ended, or a node has recovered. */
@@ -74,7 +74,10 @@ public enum EventRole {
     };
   }
 
-  /** A deployment is one action, however many objects and tags it changes. Signing in is none. */
+  /**
+   * Whether a client requested the event. A deployment is one action, however many objects and tags
+   * it changes. Signing in is not an action.
+   */
   static boolean isAction(LoggedEvent logged) {
     return EventFilter.isIn(EventFilter.Part.COMMANDS, logged)
         && !logged.recorded().meta().principal().isTask()
@@ -90,7 +93,7 @@ public enum EventRole {
         };
   }
 
-  /** Whether the request is about a temporary tag. The details of a tagging have the new name. */
+  /** Whether the request concerns a build's temporary tag, by its name or in its details. */
   private static boolean isPartOfBuild(RequestServed served) {
     return served.kind().equals("image")
         && served.action().matches("build|tag|remove")

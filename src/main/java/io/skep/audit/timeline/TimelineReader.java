@@ -17,10 +17,11 @@ import java.util.List;
 import java.util.function.BiFunction;
 
 /**
- * Reads the log backwards in pages, as one client may see it.
+ * Reads a timeline from the event log, newest page first, as one client may see it.
  *
- * @param views returns the view after an event, given an earlier view
- * @param floor the index of the last event that is left out, as history is incomplete up to there
+ * @param views returns the view after the event at an index, given an earlier view
+ * @param sight filters and redacts events for the client
+ * @param floor the index of the last event to skip, because history is incomplete up to there
  */
 public record TimelineReader(
     StoredEvents log, BiFunction<Long, SwarmView, SwarmView> views, EventSight sight, long floor) {
@@ -31,10 +32,13 @@ public record TimelineReader(
   private static final int LONGEST_TEXT = 500;
 
   /**
-   * An event in words.
+   * An event described for people.
    *
-   * @param series the same for failures that repeat each other
-   * @param routine how many events were left out between the entry before and this one
+   * @param by who caused the event
+   * @param subject the object that the event is about
+   * @param what a description of the event
+   * @param series a grouping key, equal for repeats of the same failure
+   * @param routine how many routine events were skipped between the previous entry and this one
    */
   public record Entry(
       long index,
@@ -48,13 +52,13 @@ public record TimelineReader(
       int routine) {}
 
   /**
-   * The entries after an event, the newest first.
+   * The entries after the event at index {@code after}, newest first.
    *
-   * @param routine how many events were left out after the newest entry
+   * @param routine how many routine events were skipped after the newest entry
    */
   public record Page(long after, List<Entry> entries, int routine) {}
 
-  /** Returns the latest events up to an index, with the routine ones or with their number. */
+  /** Returns the latest events up to an index; routine ones are listed or only counted. */
   public Page latest(long until, boolean withRoutine) {
     long after = start(until, withRoutine ? ALL_READ : HIGHLIGHTS_READ);
     SwarmView view = views.apply(after, SwarmView.empty());
@@ -75,7 +79,7 @@ public record TimelineReader(
     return new Page(after, entries.reversed(), routine);
   }
 
-  /** Returns the latest actions. It reaches far back, as it does not decode the events of tasks. */
+  /** Returns the latest user actions. Can scan far back because it skips task events. */
   public Page actions(long until) {
     long after = start(until, ACTIONS_READ);
     List<Long> found =
@@ -120,7 +124,7 @@ public record TimelineReader(
                 .map(it -> it.value().serviceName())
                 .orElse(subject)
             : told.by() + " " + subject;
-    // The error of a task may have the ID of its container, or its own.
+    // Strip IDs, because a task's error may contain its own ID or its container's.
     String series = owner + " " + what.replaceAll("[0-9a-z]{25,}", "");
     return new Entry(
         event.index(),

@@ -1,4 +1,4 @@
-/** Picks from the log what people did and what failed. */
+/** Extracts a timeline of user actions and failures from the event log. */
 @NullMarked
 package io.skep.audit.timeline;
 

@@ -31,19 +31,19 @@ import java.util.SequencedMap;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Sends each event as a span of OpenTelemetry whose parent is its cause. So a command is a trace,
- * from the manager that took it to the containers, and no other node has to know of it. A trace
- * does not go on under another leader.
+ * Exports each event as an OpenTelemetry span whose parent is the span of its cause. A command thus
+ * becomes one trace, from the manager that accepted it to the containers, and no other node needs
+ * to know about tracing. A trace does not continue under another leader.
  */
 public final class Tracing implements ViewListener, AutoCloseable {
   private static final int REMEMBERED = 100_000;
 
-  /** A later consequence, such as the end of a task after days, begins a trace of its own. */
+  /** A later effect, such as a task that ends after days, starts a new trace. */
   private static final Duration LONGEST = Duration.ofHours(1);
 
   private record Ended(SpanContext span, Instant time) {}
 
-  /** By the text of a cause, and the last one of each object by its persistence id. */
+  /** Recent spans, keyed by cause, and each object's latest span, keyed by persistence ID. */
   private final SequencedMap<String, Ended> recent = new LinkedHashMap<>();
 
   private final SdkTracerProvider provider;

@@ -1,4 +1,4 @@
-/** Sends the chains of causes as OpenTelemetry traces. */
+/** Exports events and their causal chains as OpenTelemetry traces. */
 @NullMarked
 package io.skep.audit.tracing;
 

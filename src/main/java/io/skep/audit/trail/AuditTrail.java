@@ -8,9 +8,9 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Writes all events to tables in Cassandra while this node is the leader, so that people can query
- * them without Skep. Events are read from the log, on a thread of its own, so a Cassandra that is
- * slow or down delays nobody and needs no memory. The next leader continues where the tables end.
+ * Copies all events to tables in Cassandra while this node is the leader, so that people can query
+ * them without Skep. A dedicated thread reads the events from the log, so a slow or unavailable
+ * Cassandra delays nothing and needs no buffer. The next leader continues where the tables end.
  * Thread-safe.
  */
 public final class AuditTrail {
@@ -20,7 +20,6 @@ public final class AuditTrail {
   private final InstantSource clock;
   private @Nullable Thread writer;
 
-  /** Creates it; nothing is written before {@link #lead}. */
   public AuditTrail(TrailConfig config, EventLog log, LiveView view, InstantSource clock) {
     this.config = config;
     this.log = log;
@@ -29,10 +28,10 @@ public final class AuditTrail {
   }
 
   /**
-   * Starts to write, as this node has become the leader.
+   * Starts writing; called when this node becomes the leader.
    *
-   * @param waits gets why nothing is written; empty when it is again
-   * @param failed gets the failure that has ended the writing
+   * @param waits receives the reason why writing is blocked; empty when writing resumes
+   * @param failed receives the failure that stopped the writer
    */
   public synchronized void lead(Consumer<Optional<String>> waits, Consumer<Throwable> failed) {
     if (writer == null) {
@@ -44,7 +43,7 @@ public final class AuditTrail {
     }
   }
 
-  /** Stops writing, as this node is no longer the leader. */
+  /** Stops writing; called when this node is no longer the leader. */
   public synchronized void follow() {
     if (writer != null) {
       writer.interrupt();

@@ -6,16 +6,16 @@ import java.util.Optional;
 import java.util.OptionalInt;
 
 /**
- * How long Cassandra is to keep rows. Pure.
+ * Computes the Cassandra TTL of the audit trail's rows.
  *
  * @param ttl how old rows may become; empty for no limit
- * @param horizon the latest expiry that the cluster accepts, as far as is known
+ * @param horizon the latest expiry that the Cassandra cluster is known to accept
  */
 record Lifetimes(Optional<Duration> ttl, Instant horizon) {
   /** Cassandra's value for a row that does not expire. */
   static final int UNLIMITED = 0;
 
-  /** What Cassandra 5 accepts by default, less a day for clocks that differ. */
+  /** The latest expiry that Cassandra 5 accepts by default, less a day for clock skew. */
   static final Instant DEFAULT_HORIZON = Instant.parse("2038-01-18T00:00:00Z");
 
   /** Assumes that the cluster accepts any expiry. */
@@ -23,7 +23,7 @@ record Lifetimes(Optional<Duration> ttl, Instant horizon) {
     return new Lifetimes(ttl, Instant.MAX);
   }
 
-  /** Whether Cassandra has refused a row with this message for an expiry beyond its horizon. */
+  /** Whether Cassandra's error message says that a row's expiry is too late. */
   static boolean isBeyondHorizon(String refusal) {
     return refusal.contains("exceeds maximum supported expiration date");
   }
@@ -34,8 +34,8 @@ record Lifetimes(Optional<Duration> ttl, Instant horizon) {
   }
 
   /**
-   * The seconds for which the row of an event is kept; empty for what the tables say. A row that
-   * Cassandra cannot expire in time is kept, as an early expiry would lose it.
+   * Returns the TTL for an event's row; empty to use the table's default. A row whose expiry would
+   * be after {@link #horizon} never expires, because expiring it early would lose data.
    */
   OptionalInt seconds(Instant time, Instant now) {
     if (ttl.isEmpty()) {

@@ -10,8 +10,8 @@ import java.util.Optional;
 import java.util.OptionalLong;
 
 /**
- * Finds the request from which an event followed, directly or through other events. Remembers the
- * requests of the latest events, as most causes are recent; others are read from the log. Not
+ * Finds the API request that caused an event, directly or through other events. Caches the requests
+ * of the latest events, because most causes are recent, and reads older causes from the log. Not
  * thread-safe.
  */
 final class RequestOfEvent {
@@ -32,7 +32,7 @@ final class RequestOfEvent {
     this.history = history;
   }
 
-  /** Returns the id of the request; empty if the retention has removed an event in between. */
+  /** Returns the request's ID; empty if retention has removed an event in the chain. */
   String find(LoggedEvent event) {
     String request = search(event);
     known.put(event.index(), request);

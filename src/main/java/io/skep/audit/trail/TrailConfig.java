@@ -12,13 +12,12 @@ import java.util.Optional;
  *
  * @param cassandra how to connect, with the keyspace of the trail
  * @param ttl how old rows become before Cassandra removes them; empty for no limit
- * @param wideTables whether to write the tables whose partitions have no limit
+ * @param wideTables whether to write the tables whose partitions grow without limit
  */
 public record TrailConfig(CassandraConfig cassandra, Optional<Duration> ttl, boolean wideTables) {
-  /** The highest value that Cassandra accepts. */
+  /** The highest TTL that Cassandra accepts. */
   static final Duration LONGEST = Duration.ofDays(20 * 365);
 
-  /** Checks the bounds. */
   public TrailConfig {
     if (ttl.filter(age -> age.toSeconds() < 1 || age.compareTo(LONGEST) > 0).isPresent()) {
       throw new IllegalArgumentException(

@@ -11,9 +11,9 @@ import io.skep.state.SwarmView;
 import java.time.Instant;
 
 /**
- * An event as people read it in the tables. The columns are described in {@code trail.cql}.
+ * An event as a row of the audit trail in Cassandra; {@code trail.cql} describes the columns.
  *
- * @param request empty if it is not known any more
+ * @param request the ID of the request that caused the event; empty if no longer known
  */
 record TrailRow(
     long index,
@@ -26,10 +26,10 @@ record TrailRow(
     String type,
     String summary,
     String event) {
-  /** The manager that a client was connected to, if that did not lead. */
+  /** Matches the ID of the non-leader manager that a client was connected to. */
   private static final String MANAGER = "@[0-9a-z]{25}$";
 
-  /** Cassandra refuses a row of some megabytes, which would stop the trail for good. */
+  /** Cassandra rejects a row of several megabytes, which would block the trail permanently. */
   private static final int LONGEST_EVENT = 1_000_000;
 
   private static final int LONGEST_SUMMARY = 100_000;
@@ -37,7 +37,7 @@ record TrailRow(
   /** Cassandra does not index longer texts. */
   private static final int LONGEST_NAME = 1_000;
 
-  /** Shortens what is too long for Cassandra; the log has all of it. */
+  /** Truncates values that are too long for Cassandra; the event log has them in full. */
   TrailRow {
     name = shortened(name, LONGEST_NAME);
     summary = shortened(summary, LONGEST_SUMMARY);
@@ -46,11 +46,7 @@ record TrailRow(
     }
   }
 
-  /**
-   * Describes an event.
-   *
-   * @param before the view before the event
-   */
+  /** Creates the row of an event, given the view before the event. */
   static TrailRow of(SwarmView before, LoggedEvent logged, String request) {
     EventSummary summary = EventSummary.of(before, logged);
     return new TrailRow(
@@ -82,8 +78,8 @@ record TrailRow(
   }
 
   /**
-   * Removes kind and id from a subject such as {@code node h1} or {@code web.1 (xc1d29e)}. Of a
-   * refused command, the subject is the object that it was for.
+   * Strips the kind and ID from a subject such as {@code node h1} or {@code web.1 (xc1d29e)}. The
+   * subject of a refused command is the command's target.
    */
   private static String name(String subject, LoggedEvent logged) {
     boolean hasKind =

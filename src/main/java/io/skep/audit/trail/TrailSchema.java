@@ -9,7 +9,7 @@ import java.util.regex.Pattern;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Creates the keyspace of the trail with the script that operators can also run by hand. */
+/** Creates the audit trail's Cassandra keyspace from a script that operators can also run. */
 final class TrailSchema {
   private static final Logger LOG = LoggerFactory.getLogger(TrailSchema.class);
   private static final String SCRIPT = "/io/skep/audit/trail/trail.cql";
@@ -25,7 +25,7 @@ final class TrailSchema {
         .toList();
   }
 
-  /** Creates what is missing; blocks. The trail is written without an index that is refused. */
+  /** Creates the missing tables and indexes; blocks. Skips an index that Cassandra rejects. */
   static void create(CqlSession session, TrailConfig config) {
     // Otherwise the driver would reload the whole schema after each statement.
     session.setSchemaMetadataEnabled(false);

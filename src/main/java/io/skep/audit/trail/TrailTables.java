@@ -16,9 +16,9 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.BiFunction;
 import java.util.stream.Stream;
 
-/** Tables that are written together and share a row of progress, for one session. */
+/** A group of the audit trail's Cassandra tables that share one progress row. */
 final class TrailTables {
-  /** The events in a partition of {@code audit_log}, which keeps it below 100,000 values. */
+  /** The events per partition of {@code audit_log}, which keeps it below 100,000 values. */
   static final long PART = 5_000;
 
   private static final String TRAIL = "swarm";
@@ -37,15 +37,10 @@ final class TrailTables {
           "summary",
           "event");
 
-  /**
-   * How far the trail was written.
-   *
-   * @param index of the last event in the tables
-   * @param writtenAt when it was written to the log, in milliseconds
-   */
+  /** The index of the last event in the tables, and when it was written to the event log. */
   record Progress(long index, Instant writtenAt) {}
 
-  /** The insert for one table, and what sets the columns that only this table has. */
+  /** The insert for one table, and a function that binds that table's extra columns. */
   private record Insert(
       PreparedStatement statement,
       BiFunction<BoundStatementBuilder, TrailRow, BoundStatementBuilder> own) {}
@@ -65,7 +60,7 @@ final class TrailTables {
                 .formatted(progressTable));
   }
 
-  /** The table {@code audit_log}. */
+  /** The table {@code audit_log}, whose partitions have a bounded size. */
   static TrailTables bounded(CqlSession session, String keyspace) {
     return new TrailTables(
         session,
@@ -75,9 +70,7 @@ final class TrailTables {
             (bound, row) -> month(day(bound, row), row).setLong("part", row.index() / PART)));
   }
 
-  /**
-   * The tables with a partition for each object, for each principal and month, and for each day.
-   */
+  /** The tables partitioned by object, by principal and month, and by day. */
   static TrailTables wide(CqlSession session, String keyspace) {
     return new TrailTables(
         session,
@@ -95,7 +88,6 @@ final class TrailTables {
     return bound.setLocalDate("day", LocalDate.ofInstant(row.time(), ZoneOffset.UTC));
   }
 
-  /** Prepares an insert of all columns of a row, and of those that only this table has. */
   private static PreparedStatement insert(CqlSession session, String table, String... own) {
     List<String> columns = Stream.concat(Stream.of(own), COLUMNS.stream()).toList();
     return session.prepare(
@@ -103,7 +95,7 @@ final class TrailTables {
             .formatted(table, String.join(", ", columns), String.join(", :", columns)));
   }
 
-  /** Returns how far the trail was written; empty if it was not begun. */
+  /** Returns how far the trail was written; empty if nothing was. */
   Optional<Progress> progress() {
     Row row =
         session
@@ -117,16 +109,11 @@ final class TrailTables {
         : Optional.of(new Progress(row.getLong("log_index"), writtenAt));
   }
 
-  /** Stores how far the trail was written. */
   CompletionStage<AsyncResultSet> store(Progress reached) {
     return session.executeAsync(progress.bind(TRAIL, reached.index(), reached.writtenAt()));
   }
 
-  /**
-   * Writes a row to all tables; the same row again changes nothing.
-   *
-   * @param ttl the seconds after which Cassandra removes it; empty for what the tables say
-   */
+  /** Writes a row to all tables; idempotent. An empty TTL means the table's default. */
   Stream<CompletionStage<AsyncResultSet>> write(TrailRow row, OptionalInt ttl) {
     return inserts.stream()
         .map(insert -> insert.own().apply(bind(insert.statement(), row, ttl), row))

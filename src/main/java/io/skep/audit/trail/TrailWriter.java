@@ -30,13 +30,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Writes the events of the log to the tables, a page at a time, until it is interrupted. After a
- * failure it connects again and continues after the last page that was complete.
+ * Copies the event log to the audit trail's Cassandra tables, a page at a time, until it is
+ * interrupted. After a failure it reconnects and continues after the last complete page.
  */
 final class TrailWriter implements Runnable {
   private static final Logger LOG = LoggerFactory.getLogger(TrailWriter.class);
-
-  /** How many events are in memory at once. */
   private static final int PAGE = 64;
 
   private static final long FIRST_PAUSE_MILLIS = 1_000;
@@ -53,7 +51,7 @@ final class TrailWriter implements Runnable {
   private int failures;
   private boolean writing;
 
-  /** Tables, and the last event that they had when this writer connected. */
+  /** Tables, and the index of the last event that they had when this writer connected. */
   private record Target(TrailTables tables, long after) {}
 
   TrailWriter(
@@ -82,7 +80,7 @@ final class TrailWriter implements Runnable {
     }
   }
 
-  /** Writes until something fails. Returns false if another attempt cannot succeed. */
+  /** Connects, and writes until something fails. Returns whether a retry may succeed. */
   private boolean isToBeContinued() throws InterruptedException {
     try (CqlSession session = connect()) {
       if (config.cassandra().createSchema()) {
@@ -117,7 +115,7 @@ final class TrailWriter implements Runnable {
     return true;
   }
 
-  /** A keyspace that an earlier release's script has created has only the wide tables. */
+  /** Prepares the tables. A keyspace from an earlier release has only the wide ones. */
   private List<TrailTables> tables(CqlSession session) {
     String keyspace = config.cassandra().keyspace();
     if (!config.wideTables()) {
@@ -146,8 +144,8 @@ final class TrailWriter implements Runnable {
   }
 
   /**
-   * Whether the log has the event up to which the tables were written. If this swarm was restored
-   * as a separate one, the events that it was restored from show the other swarm's trail.
+   * Whether the tables were written from this swarm's log. If this swarm was restored as a separate
+   * copy, progress within the restored events belongs to the original swarm's trail.
    */
   private boolean isOfThisLog(Progress progress) {
     return progress.index() > live.current().separatedAfter()
@@ -171,7 +169,7 @@ final class TrailWriter implements Runnable {
       succeeded(view.index());
       SwarmView newest = live.current();
       if (newest.index() == view.index()) {
-        view = newest; // so that there are not two of them in memory
+        view = newest; // Share the live view, so that only one copy is in memory.
       } else if (page.size() == PAGE) {
         // Leaves at least half of the time to the leader's other work.
         TimeUnit.NANOSECONDS.sleep(System.nanoTime() - begun);
@@ -179,7 +177,7 @@ final class TrailWriter implements Runnable {
     }
   }
 
-  /** Writes a page and returns the view after it. */
+  /** Writes a page of events and returns the view after the last one. */
   private SwarmView write(
       List<Target> targets, RequestOfEvent requests, SwarmView before, List<LoggedEvent> page)
       throws InterruptedException, ExecutionException {

@@ -12,15 +12,12 @@ import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/**
- * What an event did to the spec of an object that it did not remove.
- *
- * @param old null if it created the object
- */
+/** An object's spec before (null if just created) and after an event that is to be undone. */
 record Change(@Nullable Record old, Record changed) {
   /**
-   * Returns the change as if it had come after all that automation has done since. Thus the work of
-   * automation is no conflict, and stays unless the change began it or set the same field.
+   * Returns this change as if it had come after everything that automation (autoscaling, image
+   * tracking, rebalancing) has done up to the current spec. So automation causes no conflict, and
+   * its work stays unless this change enabled it or set the same field.
    */
   Change after(Record present) {
     if (!(present instanceof ServiceSpec now && changed instanceof ServiceSpec service)) {
@@ -52,17 +49,17 @@ record Change(@Nullable Record old, Record changed) {
     return !from.equals(to) && List.of(from, to).contains(now.label(RestartLabel.LABEL));
   }
 
-  /** Returns the spec as the swarm would keep it, with its replicas within their bounds. */
+  /** Returns the spec as the swarm would store it, with replicas within their bounds. */
   static Record settled(Record spec) {
     return spec instanceof ServiceSpec service ? AutomatedSpecs.bounded(service) : spec;
   }
 
   /**
-   * Takes over the marks of what has happened and cannot be taken back: a rebalance, a restart, and
-   * a forced run of a scheduled job, which an older counter would repeat.
+   * Copies from the current spec the markers of actions that cannot be reverted: a rebalance, a
+   * restart, and a forced run of a scheduled job, which an older counter would repeat.
    *
-   * @param keepsRestart false if the last restart is this change's own, as a deployment restarts
-   *     the clients of a service both on its way and on its way back
+   * @param keepsRestart false if this change made the last restart, because a deployment restarts a
+   *     service's clients both when it is applied and when it is rolled back
    */
   private static ServiceSpec marked(ServiceSpec spec, ServiceSpec now, boolean keepsRestart) {
     ServiceSpec moved =

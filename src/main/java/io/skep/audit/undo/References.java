@@ -18,16 +18,16 @@ import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/** The networks, secrets and configs that services have used, some of which may be gone. */
+/** Tracks and rewrites the references of services to networks, secrets and configs. */
 public final class References {
-  /** Returns the id that takes the place of another. */
+  /** Maps the ID of a referenced object to the ID to use instead. */
   public interface Replacement {
     String of(EntityKind kind, String id, String name);
   }
 
   private final Map<String, Record> specs = new HashMap<>();
 
-  /** Whether all that the spec names still exists. */
+  /** Whether all networks, secrets and configs that the spec references still exist. */
   public static boolean allExist(SwarmView view, ServiceSpec spec) {
     References references = new References();
     return references
@@ -35,14 +35,13 @@ public final class References {
         .equals(references.replaced(spec, (_, id, _) -> id));
   }
 
-  /** Whether this network, secret or config has been removed. */
   public static boolean isGone(SwarmView view, EntityKind kind, String id) {
     return kind == EntityKind.NETWORK
         ? Endpoints.idOf(id, view.shared()) == null
         : view.isGone(kind.persistenceId(id));
   }
 
-  /** Remembers what a service used, as it was then. */
+  /** Stores the specs that the objects referenced by the service had at that time. */
   void remember(ServiceSpec service, Specs then) {
     var _ =
         replaced(
@@ -53,17 +52,16 @@ public final class References {
             });
   }
 
-  /** Returns the spec that an object had; null if no service has used it. */
+  /** Returns the remembered spec of an object; null if no service referenced it. */
   @Nullable Record spec(String id) {
     return specs.get(id);
   }
 
-  /** Returns the name of a network; its id if no service has used it. */
+  /** Returns the remembered name of a network, or else its ID. */
   String name(String id) {
     return Specs.name(specs.get(id)).orElse(id);
   }
 
-  /** Returns the spec with other ids for all that it uses. */
   public ServiceSpec replaced(ServiceSpec service, Replacement replacement) {
     BinaryOperator<String> secrets = (id, name) -> replacement.of(EntityKind.SECRET, id, name);
     BinaryOperator<String> configs = (id, name) -> replacement.of(EntityKind.CONFIG, id, name);
@@ -92,7 +90,7 @@ public final class References {
             .toList();
   }
 
-  /** Returns the command that creates a secret or config as it was, but for its content. */
+  /** Returns the command line that re-creates a secret or config, except for its content. */
   static String creation(EntityKind kind, String name, @Nullable Record spec, Masking masking) {
     List<String> words = new ArrayList<>(List.of("docker", kind.toString(), "create"));
     boolean needsFile = true;

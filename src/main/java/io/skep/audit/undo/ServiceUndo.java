@@ -8,15 +8,14 @@ import java.util.Objects;
 import java.util.stream.Stream;
 
 /**
- * The spec of a service without one of its changes. What users and automation have done since
- * stays.
+ * The spec of a service with one change reverted. Later changes by users and automation stay.
  *
- * @param conflicts the fields that the change has set, and that keep a later value
+ * @param conflicts the fields that were not reverted because they were changed again later
  */
 public record ServiceUndo(ServiceSpec spec, List<String> conflicts) {
-  /** Takes the change from {@code old} to {@code changed} out of the present spec. */
+  /** Reverts the change from {@code old} to {@code changed} in the current spec. */
   public static ServiceUndo of(ServiceSpec present, ServiceSpec old, ServiceSpec changed) {
-    // A spec without replicas has left them to the autoscaler.
+    // A spec without replicas left their number to the autoscaler.
     ServiceSpec made =
         Autoscaling.isAsked(changed) && AutomatedSpecs.named(changed) == null
             ? changed.withMode(old.mode())
@@ -25,7 +24,7 @@ public record ServiceUndo(ServiceSpec spec, List<String> conflicts) {
     Record before = Objects.requireNonNull(change.old());
     SpecMerge merge = new SpecMerge();
     Record merged = merge.without(present, before, change.changed());
-    // A spec that is equal only as JSON would replace the tasks that still have the old one.
+    // Reuse an existing spec, because one that is equal only as JSON would replace the tasks.
     Record exact =
         Stream.of(present, old, before)
             .filter(each -> Specs.same(each, merged))
@@ -34,7 +33,7 @@ public record ServiceUndo(ServiceSpec spec, List<String> conflicts) {
     return new ServiceUndo((ServiceSpec) Change.settled(exact), merge.conflicts());
   }
 
-  /** Whether the service was at most scaled, or changed by automation, since it had a spec. */
+  /** Whether only scaling or automation has changed the service since the earlier spec. */
   public static boolean isUntouched(ServiceSpec present, ServiceSpec then) {
     return Specs.same(
         present, new Change(null, then.withMode(present.mode())).after(present).changed());

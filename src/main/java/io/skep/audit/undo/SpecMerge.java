@@ -11,24 +11,20 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * Takes a change back in a spec that may have changed again since: a three-way merge of JSON.
- * Variables are merged by name, and other lists are compared as a whole.
+ * Reverts a change in a spec that may have changed again since, by a three-way merge of JSON.
+ * Environment variables are merged by name, and other lists are compared as a whole.
  */
 final class SpecMerge {
   private final List<String> conflicts = new ArrayList<>();
 
-  /** The paths of fields that the change set, and that have another value since. */
+  /** The paths of the fields that were not reverted because they changed again later. */
   List<String> conflicts() {
     return List.copyOf(conflicts);
   }
 
   /**
-   * Returns the present spec without the change. Where something else has been changed since, the
-   * present value stays, and is a conflict.
-   *
-   * @param now the present spec
-   * @param old the spec before the change
-   * @param changed the spec after the change
+   * Reverts the change from {@code old} to {@code changed} in the current spec. A field that has
+   * changed again since keeps its current value, and is added to {@link #conflicts}.
    */
   Record without(Record now, Record old, Record changed) {
     JsonNode merged = without("", SpecJson.tree(now), SpecJson.tree(old), SpecJson.tree(changed));

@@ -24,12 +24,12 @@ import java.util.Optional;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** The specs of the objects of a view, whatever their kind. */
+/** Looks up the specs of the objects in a view of the swarm, whatever their kind. */
 record Specs(SwarmView view) {
   /** The spec of an object, and the version that an update must name. */
   record Held(Record spec, long version) {}
 
-  /** Returns the spec of an object; empty if the view does not have it, or if it has no spec. */
+  /** Returns an object's spec; empty if the object is not in the view or has no spec. */
   Optional<Held> of(EntityKind kind, String id) {
     return switch (kind) {
       case SWARM -> held(view.cluster(), cluster -> cluster.spec());
@@ -60,19 +60,16 @@ record Specs(SwarmView view) {
         .map(each -> new Held(specOf.apply(each.value()), each.index()));
   }
 
-  /** Returns the spec; null if there is none. */
   @Nullable Record spec(EntityKind kind, String id) {
     return of(kind, id).map(Held::spec).orElse(null);
   }
 
-  /** Returns the id of the object of this kind that has this name. */
   Optional<String> idOf(EntityKind kind, String name) {
     return kind == EntityKind.SERVICE
         ? view.serviceNamed(name).map(ServiceId::value)
         : Optional.ofNullable(view.shared().names().get(new ObjectName(kind, name)));
   }
 
-  /** Returns the name in a spec; empty if it has none. */
   static Optional<String> name(@Nullable Record spec) {
     return Optional.ofNullable(
             switch (spec) {
@@ -86,7 +83,7 @@ record Specs(SwarmView view) {
         .filter(name -> !name.isEmpty());
   }
 
-  /** Whether the API shows the same for both, to which an empty list is like a missing one. */
+  /** Whether both specs are equal in the API's JSON, where an empty list counts as missing. */
   static boolean same(@Nullable Record one, @Nullable Record other) {
     return tree(one).equals(tree(other));
   }

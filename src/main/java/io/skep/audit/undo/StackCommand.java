@@ -10,23 +10,22 @@ import java.util.Map;
 
 /**
  * The requests of one {@code docker stack deploy} or {@code docker stack rm}. Docker's client gives
- * them no common id, so they are told apart by stack, user, order and closeness.
+ * them no common ID, so they are grouped by stack, user, order and closeness in time.
  *
- * @param requests in their order; at least one is for a service
+ * @param requests in log order; at least one is for a service
  */
 public record StackCommand(List<StackRequest> requests) {
-  /** The longest pause within a command, which asks a registry before it sends each service. */
+  /** Allows for the client's registry lookup before each service within one command. */
   public static final Duration PAUSE = Duration.ofSeconds(30);
 
-  /** Separates the stack from the first request in an id. */
+  /** Separates the stack's name from the first request's ID in {@link #id}. */
   public static final char AT = '@';
 
-  /** Copies the list. */
   public StackCommand {
     requests = List.copyOf(requests);
   }
 
-  /** Groups requests that are in the order of the log. The command that ended last comes last. */
+  /** Groups requests, given in log order, into commands, ordered by their last request. */
   public static List<StackCommand> among(List<StackRequest> requests) {
     List<StackCommand> commands = new ArrayList<>();
     Map<List<String>, List<StackRequest>> open = new LinkedHashMap<>();
@@ -46,8 +45,8 @@ public record StackCommand(List<StackRequest> requests) {
   }
 
   /**
-   * Returns where the command of the last request starts. If that request cannot follow an earlier
-   * one, another command has started between the two, most likely after the longest pause.
+   * Returns the position at which the last request's command starts. If that request cannot follow
+   * an earlier one, a new command started between the two, most likely after the longest pause.
    */
   private static int startOfLast(List<StackRequest> run) {
     int last = run.size() - 1;
@@ -79,7 +78,6 @@ public record StackCommand(List<StackRequest> requests) {
     return requests.getFirst().stack();
   }
 
-  /** Returns {@code rm} or {@code deploy}. */
   public String action() {
     return requests.stream().allMatch(StackRequest::removes) ? "rm" : "deploy";
   }

@@ -13,11 +13,7 @@ import java.time.Instant;
 import java.util.Optional;
 import java.util.function.Function;
 
-/**
- * A user's request that changed an object of a stack.
- *
- * @param index that of its event
- */
+/** A user's request that changed an object of a stack, with the log index of its event. */
 public record StackRequest(
     String id,
     String principal,
@@ -28,7 +24,7 @@ public record StackRequest(
     String name,
     boolean removes) {
   /**
-   * Returns the request behind an event; empty if {@code docker stack} does not cause such events.
+   * Returns an event's request; empty if {@code docker stack} does not cause such events.
    *
    * @param lastSpec returns the spec of the object that an event has removed
    */
@@ -81,15 +77,16 @@ public record StackRequest(
         });
   }
 
-  /** Whether one command of Docker's client can send a later request after this one. */
+  /** Whether one {@code docker stack} command can send {@code later} after this request. */
   boolean mayPrecede(StackRequest later) {
     return phase(kind, removes) <= phase(later.kind, later.removes)
         && !(kind == later.kind && name.equals(later.name));
   }
 
   /**
-   * {@code deploy} prunes services, and then sends networks, secrets and configs, and services.
-   * {@code rm} removes services, secrets and configs, and networks.
+   * Returns a request's rank in the order of Docker's client. {@code deploy} prunes services, and
+   * then sends networks, secrets and configs, and services. {@code rm} removes services, secrets
+   * and configs, and networks.
    */
   static int phase(EntityKind kind, boolean removes) {
     if (kind == EntityKind.SERVICE) {

@@ -12,11 +12,11 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The steps that take back what some events changed. Whatever else has changed since is kept.
+ * The steps that revert the changes of some events. Other changes made since are kept.
  *
- * @param steps in the order in which they must be done
- * @param conflicts what cannot be taken back, and why
- * @param notes what needs no step, and why
+ * @param steps in execution order
+ * @param conflicts messages about changes that cannot be reverted
+ * @param notes messages about changes that need no step
  */
 public record UndoPlan(List<Step> steps, List<String> conflicts, List<String> notes) {
 
@@ -26,7 +26,6 @@ public record UndoPlan(List<Step> steps, List<String> conflicts, List<String> no
     notes = List.copyOf(notes);
   }
 
-  /** What must be done to an object. */
   public enum Action {
     CREATE,
     UPDATE,
@@ -34,12 +33,12 @@ public record UndoPlan(List<Step> steps, List<String> conflicts, List<String> no
   }
 
   /**
-   * What must be done to one object.
+   * One action on one object.
    *
-   * @param id the object's id; for a removed object, the one that it had
-   * @param spec what it must have; null if it must be removed
+   * @param id the object's ID; for a removed object, the one that it had
+   * @param spec the desired spec; null for a removal
    * @param version the version that an update must name; 0 for other actions
-   * @param differences what an update changes
+   * @param differences the changes that an update makes
    */
   public record Step(
       Action action,
@@ -49,20 +48,19 @@ public record UndoPlan(List<Step> steps, List<String> conflicts, List<String> no
       @Nullable Record spec,
       long version,
       List<Difference> differences) {
-    /** Returns the changes, for users; empty unless it is an update. */
+    /** Describes an update's changes for users; empty for other actions. */
     public String changed() {
       return action == Action.UPDATE ? Difference.words(differences) : "";
     }
   }
 
   /**
-   * Plans it. Scheduled runs, automatic scalings and rebalances among the events are passed over:
-   * they did not change the application, and a change of the spec would not take them back.
+   * Plans the undo. Skips scheduled runs, automatic scalings and rebalances, because they did not
+   * change the application, and changing the spec would not revert them.
    *
-   * @param events the events to take back, the newest first
-   * @param before returns the view before the event with an index
-   * @param now the present view
-   * @param readable the part of the present view that the client may read
+   * @param events the events to revert, newest first
+   * @param before returns the view before the event at an index
+   * @param readable the part of the current view that the client may read
    */
   public static UndoPlan of(
       Stream<LoggedEvent> events,

@@ -20,9 +20,9 @@ import java.util.Optional;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
-/** Goes through the events from the last to the first, and keeps what each object must become. */
+/** Builds an {@link UndoPlan} by reverting events, newest first, on each object's spec. */
 final class UndoPlanner {
-  /** An object with the spec that it must have; null if it must not exist. */
+  /** An object with its desired spec, which is null if the object must not exist. */
   private record Target(EntityKind kind, String id, String name, @Nullable Record spec) {
     Target with(@Nullable Record other) {
       return new Target(kind, id, name, other);
@@ -70,7 +70,8 @@ final class UndoPlanner {
         .ifPresent(
             target -> {
               targets.remove(
-                  event.persistenceId()); // The order is that of an object's first event.
+                  // Re-insert, so that objects are ordered by their oldest event.
+                  event.persistenceId());
               targets.put(event.persistenceId(), target);
             });
   }
@@ -115,7 +116,7 @@ final class UndoPlanner {
   }
 
   UndoPlan plan() {
-    // A secret or config that takes the place of a removed one stays, as its content is needed.
+    // Do not remove a secret or config that replaced a removed one, as its content is needed.
     for (Target target : List.copyOf(targets.values())) {
       if (target.spec() instanceof PayloadSpec && now.of(target.kind(), target.id()).isEmpty()) {
         now.idOf(target.kind(), target.name())
@@ -135,8 +136,9 @@ final class UndoPlanner {
   }
 
   /**
-   * Puts steps into the order of {@code docker stack}, so that they count as one command in turn. A
-   * network that takes the name or the subnet of another has to wait for its removal, though.
+   * Sorts steps into the order of {@code docker stack}, so that the undo itself counts as one
+   * command. Keeps the order if a network is replaced, because the new one may need the name or
+   * subnet of the old one, and must wait for its removal.
    */
   private static List<Step> asOneCommand(List<Step> steps) {
     boolean replacesNetwork =
@@ -191,13 +193,13 @@ final class UndoPlanner {
               + References.creation(target.kind(), target.name(), spec, masking));
       return Optional.empty();
     }
-    // The mark of a rebalance counts the revisions of the old service.
+    // The rebalance label refers to revisions of the old service.
     Record fresh =
         spec instanceof ServiceSpec service ? service.withoutLabel(RebalanceLabel.LABEL) : spec;
     return step(Action.CREATE, target.with(renewed(fresh, target)), 0, List.of());
   }
 
-  /** Returns the id of the object that has a name now, unless the plan removes it. */
+  /** Returns the ID of the current object with this name, unless the plan removes it. */
   private Optional<String> namesake(EntityKind kind, String name) {
     return now.idOf(kind, name)
         .filter(
@@ -221,8 +223,8 @@ final class UndoPlanner {
   }
 
   /**
-   * Lets a service use the networks, secrets and configs that now have the names of those that it
-   * had, as removed ones get a new id when somebody creates them again.
+   * Points a service's references at the networks, secrets and configs that currently have the same
+   * names, because a re-created object gets a new ID.
    */
   private Record renewed(Record spec, Target target) {
     return spec instanceof ServiceSpec service
@@ -236,7 +238,7 @@ final class UndoPlanner {
       return id;
     }
     Optional<String> found = namesake(kind, name);
-    // What the plan should bring back has its own step, or its own conflict.
+    // An object that the plan should restore has its own step or conflict.
     if (found.isEmpty() && !targets.containsKey(kind.persistenceId(id))) {
       conflicts.add(
           "%s needs %s %s, which is gone; %s"

@@ -20,11 +20,11 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Takes back what requests did to cluster volumes, as far as that is safe: only the availability
- * returns. No step removes a volume, or creates one that would lack its data.
+ * Plans the undo of changes to cluster volumes, as far as that is safe: only the availability is
+ * restored. No step removes a volume, or creates one that would be missing its data.
  */
 final class VolumeUndo {
-  /** What a volume was before the events so far, and after the last of them. */
+  /** A volume before the oldest and after the newest of the reverted events; null if absent. */
   private record Span(@Nullable Volume old, @Nullable Volume changed) {}
 
   private final Map<VolumeId, Span> spans = new LinkedHashMap<>();
@@ -39,7 +39,7 @@ final class VolumeUndo {
     this.readable = readable;
   }
 
-  /** Notes an event of a volume; the newest comes first. */
+  /** Adds an event of a volume; must be called with the newest event first. */
   void takeBack(LoggedEvent event, SwarmView earlier, SwarmView later) {
     VolumeId id = new VolumeId(event.id());
     spans.merge(
@@ -56,7 +56,7 @@ final class VolumeUndo {
         .orElse(null);
   }
 
-  /** Returns the plan for the other objects with what concerns volumes. */
+  /** Returns the other objects' plan, extended by the steps and messages for volumes. */
   UndoPlan addedTo(UndoPlan others) {
     conflicts.addAll(others.conflicts());
     notes.addAll(others.notes());
@@ -108,7 +108,7 @@ final class VolumeUndo {
     } else if (!present.availability().equals(changed.availability())) {
       conflicts.add(subject + " has another availability since");
     } else if (present.suspended()) {
-      // Any update would resume it.
+      // Any update would resume the suspended volume.
       conflicts.add(new VolumeRejection.Suspended(old.name()).message());
     } else {
       steps.add(
@@ -123,7 +123,7 @@ final class VolumeUndo {
     }
   }
 
-  /** A service must not get a mount back for which its tasks would wait. */
+  /** Adds a conflict if a step restores a mount of a missing volume, which blocks tasks. */
   private void requireVolumes(UndoPlan.Step step) {
     if (step.spec() instanceof ServiceSpec spec) {
       List<ClusterMount> present =

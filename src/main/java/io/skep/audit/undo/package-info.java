@@ -1,4 +1,4 @@
-/** Plans the changes that take back what happened in a span of the log. */
+/** Plans the changes that revert a range of events in the log. */
 @NullMarked
 package io.skep.audit.undo;
 

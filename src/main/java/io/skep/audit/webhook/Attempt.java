@@ -7,10 +7,10 @@ import java.time.format.DateTimeFormatter;
 import java.time.format.DateTimeParseException;
 
 /**
- * The outcome of one attempt to send an event.
+ * The outcome of one attempt to send an event to a webhook.
  *
  * @param status the HTTP status; 0 if there was no response
- * @param retryAfter how long the endpoint wants to be left alone; zero if it did not say so
+ * @param retryAfter the delay from the Retry-After header; zero if there was none
  * @param reason what happened, for users
  */
 record Attempt(int status, Duration retryAfter, String reason) {
@@ -35,7 +35,6 @@ record Attempt(int status, Duration retryAfter, String reason) {
     return status == GONE;
   }
 
-  /** Reads the header {@code Retry-After}: a number of seconds or a date. */
   private static Duration pause(String header, Instant now) {
     if (header.matches("\\d{1,9}")) {
       return Duration.ofSeconds(Long.parseLong(header));
@@ -49,12 +48,11 @@ record Attempt(int status, Duration retryAfter, String reason) {
   }
 
   /**
-   * Returns how long to wait before the next attempt: twice as long each time, from 1 s to 5 min,
-   * but not shorter than the endpoint asked for, and not longer than what is left.
+   * Returns the delay before the next attempt. It doubles with each failure from 1 s to 5 min, is
+   * at least the endpoint's Retry-After, and at most the time left for retries.
    *
    * @param failures how many attempts failed before this one
-   * @param left how long the event is still sent again
-   * @param chance from 0 to 1; takes off up to half, so that not all senders come back at once
+   * @param chance from 0 to 1; shortens the delay by up to half, so that senders spread out
    */
   Duration pause(int failures, Duration left, double chance) {
     long doubled = Math.min(FIRST_PAUSE_MILLIS << Math.min(failures, 16), LONGEST_PAUSE_MILLIS);

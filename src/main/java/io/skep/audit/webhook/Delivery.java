@@ -35,20 +35,19 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Sends the events of one subscription to its webhook, one after the other. An event that is not
- * taken is sent again until the time for it is over; only then the next one is sent.
+ * Sends the events of one subscription to its webhook, in order. An event that is not accepted is
+ * retried until the subscription's retry period is over; only then is the next one sent.
  */
 final class Delivery implements Runnable {
   private static final Logger LOG = LoggerFactory.getLogger(Delivery.class);
   private static final int BATCH = 64;
 
-  /** The cursor moves once in so many events if the subscriber wants none of them. */
+  /** The stored cursor also advances after this many events that the filter skipped. */
   private static final int SKIPPED = 1_000;
 
   private static final Duration AFTER_TROUBLE = Duration.ofSeconds(1);
   private static final Duration LONGEST_PAUSE = Duration.ofSeconds(10);
 
-  /** What is sent to where, and for how long again. */
   private record Target(Endpoint endpoint, SubscribedEvents wanted, Duration retry) {}
 
   private final SubscriptionId id;
@@ -60,7 +59,7 @@ final class Delivery implements Runnable {
 
   private final Thread thread;
 
-  /** The index of the last event that was sent or is not wanted. */
+  /** The index of the last event that was sent or filtered out. */
   private long position;
 
   private long acknowledged;
@@ -76,7 +75,7 @@ final class Delivery implements Runnable {
     thread.start();
   }
 
-  /** Tells the thread that the subscription has changed. */
+  /** Notifies the thread that the subscription has changed. */
   void wake() {
     if (changed.availablePermits() == 0) {
       changed.release();
@@ -125,7 +124,7 @@ final class Delivery implements Runnable {
         .map(Versioned::value);
   }
 
-  /** Returns the target; empty if the key of the secret was destroyed, as for a removal. */
+  /** Returns the target; empty if the secret's key was destroyed, as it is on removal. */
   private Optional<Target> target(Subscription subscription) {
     Webhook webhook = subscription.spec().webhook();
     SealedBytes secret = subscription.secret();
@@ -176,7 +175,7 @@ final class Delivery implements Runnable {
     }
   }
 
-  /** Returns whether the next event may follow; if not, the subscription has changed. */
+  /** Sends an event with retries; returns false if the subscription must be read again. */
   private boolean deliver(Target target, LoggedEvent event)
       throws InterruptedException, ExecutionException {
     long begun = System.nanoTime();
@@ -203,7 +202,7 @@ final class Delivery implements Runnable {
     }
   }
 
-  /** Sends each of these events once, until one fails again. */
+  /** Sends each undelivered event once, and stops at the first failure. */
   private void redeliver(Endpoint endpoint, List<Undelivered> undelivered)
       throws InterruptedException, ExecutionException {
     List<Long> delivered = new ArrayList<>();
@@ -218,7 +217,7 @@ final class Delivery implements Runnable {
   }
 
   private Attempt send(Endpoint endpoint, LoggedEvent event) throws InterruptedException {
-    // Waiting for an event that is there already takes no notice of the end.
+    // Waiting for an event that already exists ignores an interrupt, so check here.
     if (Thread.interrupted()) {
       throw new InterruptedException();
     }

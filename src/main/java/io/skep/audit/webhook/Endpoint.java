@@ -13,10 +13,10 @@ import java.time.InstantSource;
 
 /** Sends signed messages to a webhook, as described by Standard Webhooks 1.0. */
 final class Endpoint {
-  /** The limit for a whole attempt; the standard recommends 15 to 30 seconds. */
+  /** Covers a whole attempt; the standard recommends 15 to 30 seconds. */
   private static final Duration ANSWER = Duration.ofSeconds(20);
 
-  /** Shared by all endpoints, and created when the first one is used. */
+  /** Holds the HTTP client of all endpoints, so that it is created on first use. */
   private static final class Client {
     static final HttpClient SHARED = WebCalls.builder().build();
   }
@@ -31,11 +31,7 @@ final class Endpoint {
     this.clock = clock;
   }
 
-  /**
-   * Sends a message and waits for the response, of which only the head is used.
-   *
-   * @param id the same for each attempt
-   */
+  /** Posts a message, whose ID is the same for each attempt. Ignores the response's body. */
   Attempt send(String id, byte[] body) throws InterruptedException {
     Instant now = clock.instant();
     HttpRequest request =

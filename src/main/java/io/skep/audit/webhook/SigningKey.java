@@ -7,7 +7,7 @@ import java.util.Base64;
 import javax.crypto.Mac;
 import javax.crypto.spec.SecretKeySpec;
 
-/** The secret that a webhook's receiver checks signatures with, as in Standard Webhooks 1.0. */
+/** The secret with which webhook messages are signed, as in Standard Webhooks 1.0. */
 public final class SigningKey {
   private static final String PREFIX = "whsec_";
   private static final int LEAST_BYTES = 24;
@@ -20,18 +20,13 @@ public final class SigningKey {
     this.bytes = bytes;
   }
 
-  /** Creates a random key. */
   public static SigningKey create(SecureRandom random) {
     byte[] bytes = new byte[LEAST_BYTES];
     random.nextBytes(bytes);
     return new SigningKey(bytes);
   }
 
-  /**
-   * Reads a key.
-   *
-   * @throws IllegalArgumentException if the text is not {@code whsec_} and 24 to 64 bytes in base64
-   */
+  /** Parses {@code whsec_} followed by base64, or throws IllegalArgumentException. */
   public static SigningKey parse(String text) {
     byte[] bytes = text.startsWith(PREFIX) ? decoded(text.substring(PREFIX.length())) : new byte[0];
     if (bytes.length < LEAST_BYTES || bytes.length > MOST_BYTES) {
@@ -50,18 +45,11 @@ public final class SigningKey {
     }
   }
 
-  /** Returns the key as text, for its receiver. */
   public String text() {
     return PREFIX + Base64.getEncoder().encodeToString(bytes);
   }
 
-  /**
-   * Signs a message.
-   *
-   * @param id the same for each attempt to send it; without a full stop
-   * @param seconds when it is sent, in seconds since the epoch
-   * @return the value of the header {@code webhook-signature}
-   */
+  /** Returns the {@code webhook-signature} header. The ID must not contain a period. */
   String sign(String id, long seconds, byte[] body) {
     try {
       Mac mac = Mac.getInstance(HMAC);

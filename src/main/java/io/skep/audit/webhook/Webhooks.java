@@ -28,16 +28,12 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
 /**
- * Sends events to the webhooks of all subscriptions while this node is the leader, on a virtual
- * thread for each. Events are read from the log as they are sent, so a slow endpoint delays nobody
- * else and needs no memory. The next leader goes on from the cursors in the log. Thread-safe.
+ * Sends events to the webhooks of all subscriptions while this node is the leader, on one virtual
+ * thread each. Events are read from the log as they are sent, so a slow endpoint delays no other
+ * and needs no buffer. The next leader continues from the cursors in the log. Thread-safe.
  */
 public final class Webhooks {
-  /**
-   * What the deliveries need.
-   *
-   * @param opener decrypts the secrets that sign
-   */
+  /** The dependencies of the senders; the decrypter opens the signing secrets. */
   public record Context(
       LiveView view,
       EventHistory history,
@@ -45,7 +41,6 @@ public final class Webhooks {
       Decrypter opener,
       InstantSource clock,
       IdSource ids) {
-    /** Returns the metadata of the next command. */
     Meta meta() {
       return new Meta(
           clock.instant(),
@@ -60,24 +55,20 @@ public final class Webhooks {
   private final Map<SubscriptionId, Delivery> running = new HashMap<>();
   private boolean leads;
 
-  /**
-   * Creates it; nothing is sent before {@link #lead}.
-   *
-   * @param failed gets each failure of a delivery, which then starts again
-   */
+  /** Creates a stopped instance. A sender that fails calls {@code failed}, and restarts. */
   public Webhooks(Context context, Consumer<Throwable> failed) {
     this.failed = failed;
     this.context = context;
   }
 
-  /** Starts to send, as this node has become the leader. */
+  /** Starts sending; called when this node becomes the leader. */
   public synchronized void lead() {
     leads = true;
     SwarmView view = context.view().listen(listener);
     view.shared().subscriptions().keySet().forEach(id -> align(id, view));
   }
 
-  /** Stops sending, as this node is no longer the leader. */
+  /** Stops sending; called when this node is no longer the leader. */
   public synchronized void follow() {
     leads = false;
     context.view().unlisten(listener);
@@ -85,10 +76,7 @@ public final class Webhooks {
     running.clear();
   }
 
-  /**
-   * Stores what all subscribers have acknowledged, as this manager is about to stop; waits until
-   * that is done, but not longer than the limit.
-   */
+  /** Persists all subscribers' cursors before a shutdown; blocks up to the timeout. */
   public static void store(Context context, Duration limit) {
     Meta meta = context.meta();
     CompletableFuture<?>[] all =
@@ -114,7 +102,7 @@ public final class Webhooks {
     return body instanceof SubscriptionEvent && !(body instanceof EventsAcknowledged);
   }
 
-  /** Starts or ends a delivery, or tells it that its subscription has changed. */
+  /** Starts or stops a subscription's sender, or notifies it of a change. */
   private synchronized void align(SubscriptionId id, SwarmView view) {
     Versioned<Subscription> entry = view.shared().subscriptions().get(id);
     Delivery delivery = running.get(id);

@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** Shows the risks of the journal's Cassandra in {@code docker info} and {@code skep doctor}. */
+/** Reports risks of the Cassandra journal in {@code docker info} and {@code skep doctor}. */
 public final class CassandraChecks {
   private static final String NAME = "cassandra";
 
@@ -23,7 +23,7 @@ public final class CassandraChecks {
     return Stream.concat(others.stream(), risks).toList();
   }
 
-  /** Asks the cluster; there are no checks with the built-in journal. */
+  /** Queries the Cassandra cluster; returns no checks for the built-in journal. */
   static List<Check> of(SwarmJournal journal) {
     return watch(journal).map(watch -> of(watch.look())).orElse(List.of());
   }

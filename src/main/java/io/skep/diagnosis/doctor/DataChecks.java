@@ -10,7 +10,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Collectors;
 
-/** Checks the local volumes of services. */
+/** The {@code skep doctor} checks of local volumes: faults, data loss risks, backups. */
 final class DataChecks {
   private static final int MAX_NAMES = 20;
 

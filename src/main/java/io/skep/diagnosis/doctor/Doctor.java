@@ -17,31 +17,32 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.Executor;
 
 /**
- * Adds to the parts of the health check what does not stop this node yet, but needs an operator.
+ * Runs {@code skep doctor}: the node's health check, plus checks for problems that are not fatal
+ * yet, but need an operator.
  *
  * @param warnings about the settings
  * @param threads must allow blocking
  */
 public record Doctor(List<String> warnings, Path dataDir, Executor threads) {
 
-  /** Asks the engine about itself; blocks. */
+  /** Queries the Docker engine; blocks. */
   public interface EngineSource {
     EngineState describe() throws IOException;
   }
 
   /**
-   * What the engine says of itself.
+   * What the Docker engine reports about itself.
    *
    * @param inSwarm whether it is a node of a Docker swarm
-   * @param directories its data directory, and that with its images
+   * @param directories its data directory and its image directory
    */
   public record EngineState(String version, boolean inSwarm, List<Path> directories) {}
 
   /**
    * Runs all checks; blocks.
    *
-   * @param parts the status of each part of the health check
-   * @param membership the state that {@code docker info} shows
+   * @param parts the status of each component of the health check, by name
+   * @param membership the node's swarm state, as {@code docker info} shows it
    */
   public List<Check> examine(
       Map<String, String> parts,
@@ -67,11 +68,7 @@ public record Doctor(List<String> warnings, Path dataDir, Executor threads) {
     return checks;
   }
 
-  /**
-   * Checks how fast the log grows, if this node is a manager; blocks.
-   *
-   * @param naming whether the client may learn the name of any service
-   */
+  /** Checks how fast the event log grows, if this node is a manager; blocks. */
   public Optional<Check> growth(Optional<? extends ExaminedNode> node, boolean naming) {
     return node.flatMap(ExaminedNode::asManager)
         .map(manager -> LogChecks.growth(manager.outlook().get(), naming));

@@ -16,7 +16,7 @@ import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 
-/** The checks of this node's host: its kernel, its disks, and the ports that it must reach. */
+/** The {@code skep doctor} checks of this host: kernel, free disk space, manager ports. */
 final class HostChecks {
   private static final long LEAST_FREE_BYTES = 1L << 30;
   private static final int CONNECT_MILLIS = 2_000;
@@ -53,7 +53,7 @@ final class HostChecks {
     node.asManager()
         .ifPresent(
             manager -> {
-              addresses.clear(); // the stored ones may be of former managers
+              addresses.clear(); // The stored addresses may belong to former managers.
               manager.view().nodes().values().stream()
                   .map(each -> each.value().managerStatus())
                   .filter(Objects::nonNull)

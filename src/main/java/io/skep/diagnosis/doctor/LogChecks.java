@@ -6,21 +6,16 @@ import io.skep.model.display.Sizes;
 import java.time.Duration;
 import java.util.Locale;
 
-/** The check of how fast the log grows. */
+/** The {@code skep doctor} check of how fast the event log grows. */
 final class LogChecks {
   private static final long DAY = Duration.ofDays(1).toSeconds();
   private static final Duration SOON = Duration.ofDays(30);
 
-  /** The start of a swarm is a burst, which says little about the next weeks. */
+  /** A shorter measurement may only show a new swarm's initial burst, so it warns later. */
   private static final Duration TELLING = Duration.ofMinutes(10);
 
   private LogChecks() {}
 
-  /**
-   * Returns the check.
-   *
-   * @param naming whether the client may learn the name of any service
-   */
   static Check growth(DiskOutlook outlook, boolean naming) {
     LogGrowth growth = outlook.growth();
     String size =

@@ -9,11 +9,11 @@ import io.skep.state.SwarmView;
 import java.util.ArrayList;
 import java.util.List;
 
-/** What {@code skep doctor} says of networks beside the findings of {@code skep net check}. */
+/** The network checks of {@code skep doctor}, besides those of {@code skep net check}. */
 final class NetworkChecks {
   private NetworkChecks() {}
 
-  /** The overlay networks whose subnets nodes also use for something else. */
+  /** Warns of overlay networks whose subnets overlap with other networks of a node. */
   static List<Check> ofSubnets(SwarmView view) {
     return SubnetOverlap.all(view).stream()
         .map(
@@ -25,7 +25,7 @@ final class NetworkChecks {
         .toList();
   }
 
-  /** A worker's own host. On managers, the check of the network asks all nodes. */
+  /** Checks a worker's own host. Skips managers, whose network check covers all nodes. */
   static List<Check> ofWorker(ExaminedNode node) throws InterruptedException {
     if (node.asManager().isPresent() || node.networkTrouble().isPresent()) {
       return List.of();

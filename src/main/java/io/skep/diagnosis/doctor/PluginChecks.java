@@ -7,7 +7,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 
-/** Checks that the engine lays out its CSI plugins as expected, which it does not promise. */
+/** Checks that CSI plugins are at the expected paths, which the engine does not promise. */
 final class PluginChecks {
   private static final String NAME = "plugins";
 
@@ -30,7 +30,7 @@ final class PluginChecks {
               .formatted(place.name(), place.socket()));
     }
     Path mounts = propagatedMount(place.onHost());
-    // The engine resolves that folder, so a daemon in a container need not see it.
+    // Only the engine resolves this path, so a containerized daemon need not see it.
     if (!Files.isDirectory(mounts.resolve("../..").normalize())) {
       return Check.ok(NAME, place.name() + "; the engine's data root is not visible from here");
     }
@@ -42,7 +42,7 @@ final class PluginChecks {
                 .formatted(place.name(), mounts));
   }
 
-  /** The driver makes what is below it only when it mounts a volume. */
+  /** Returns the path's "propagated-mount" ancestor; the rest exists only after a mount. */
   private static Path propagatedMount(Path published) {
     for (Path each = published; each != null; each = each.getParent()) {
       if (each.endsWith("propagated-mount")) {

@@ -6,22 +6,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/**
- * Names the running containers that reach the engine instead of the swarm.
- *
- * @param engine the paths at which the engine answers
- */
+/** Finds containers that see no swarm as they mount the engine's socket, not Skep's. */
 public record SocketChecks(List<String> engine) {
   private static final int MAX_NAMES = 20;
 
-  /**
-   * A running container.
-   *
-   * @param sources those of its mounts, as the engine itself lists them
-   */
+  /** A running container, with the source paths of its mounts as the engine lists them. */
   public record Container(String name, Map<String, String> labels, List<String> sources) {}
 
-  /** Returns a warning if there are any. */
+  /** Returns a warning that names such containers; empty if there are none. */
   public Optional<Check> of(List<Container> running) {
     List<String> lone =
         running.stream()

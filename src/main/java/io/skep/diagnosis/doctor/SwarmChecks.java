@@ -25,17 +25,14 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** The checks of the whole swarm, from a manager's view. */
+/** The {@code skep doctor} checks of the whole swarm, from a manager's view. */
 final class SwarmChecks {
   /** How long a node that has joined or returned may take to appear in the gossip. */
   private static final Duration GOSSIP_FORMS = Duration.ofMinutes(2);
 
   private SwarmChecks() {}
 
-  /**
-   * Checks the managers, the nodes' conditions, the versions, and the gossip, which the given nodes
-   * lack.
-   */
+  /** Checks the quorum, gossip, versions, defaults and node conditions. */
   static List<Check> of(SwarmView view, Set<NodeId> withoutGossip, Instant now) {
     return Stream.concat(
             Stream.of(
@@ -44,7 +41,7 @@ final class SwarmChecks {
         .toList();
   }
 
-  /** A condition is an error if the node cannot start some tasks, and else a warning. */
+  /** Reports each node condition: as an error if it blocks some tasks, else as a warning. */
   static List<Check> conditions(SwarmView view) {
     Function<NodeId, String> names = new DisplayNames(view).nodes();
     List<Check> checks = new ArrayList<>();
@@ -116,7 +113,7 @@ final class SwarmChecks {
                 + ", so their failures are noticed late. Run \"skep doctor\" there; if it finds no cause, check that 7946/tcp is open between all nodes.");
   }
 
-  /** An old default that can lose data is worth a warning. */
+  /** Warns if the swarm still uses an old release's default that can lose data. */
   private static Optional<Check> defaults(SwarmView view) {
     return Optional.of(
             Check.warning(

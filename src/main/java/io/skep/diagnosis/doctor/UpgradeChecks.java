@@ -18,15 +18,13 @@ import java.util.Optional;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
-/** Names the services and nodes for which Skep 0.2.0 and later releases behave differently. */
+/** Warns of services and nodes that later releases treat differently than Skep 0.2.0. */
 final class UpgradeChecks {
   private static final int MAX_NAMES = 20;
 
   private UpgradeChecks() {}
 
-  /**
-   * Ambiguous schedules are always named, and the rest until the upgrade from 0.2.0 is finished.
-   */
+  /** Warns of ambiguous schedules always, of other changes until the upgrade is finished. */
   static List<Check> of(SwarmView view) {
     Stream<Check> schedules = services(view).flatMap(service -> schedule(service).stream());
     return Stream.concat(

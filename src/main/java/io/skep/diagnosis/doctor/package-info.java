@@ -1,4 +1,4 @@
-/** The checks of {@code skep doctor}: what does not stop a node yet, but needs an operator. */
+/** The checks of {@code skep doctor}: problems that are not fatal, but need an operator. */
 @NullMarked
 package io.skep.diagnosis.doctor;
 

@@ -17,8 +17,8 @@ import java.util.Optional;
 import org.slf4j.LoggerFactory;
 
 /**
- * Notices when the backups that are set up on this host stop succeeding. A backup counts once its
- * client has reported that it has read the file back. Thread-safe.
+ * Detects when the backups that are set up on this host stop succeeding. A backup counts once its
+ * client has reported that it read the file back. Thread-safe.
  */
 public final class BackupWatch {
   /** The link that {@code systemctl enable skep-backup.timer} creates. */
@@ -34,10 +34,10 @@ public final class BackupWatch {
   private final Path timer;
   private final Config settings;
 
-  /** The file's line: when the last backup was saved or, without one, when watching began. */
+  /** The file's content: when the last backup was saved or, if none was, watching began. */
   private volatile String last;
 
-  /** Reads what an earlier daemon has left in the data directory. */
+  /** Loads the time of the last backup from the data directory. */
   public BackupWatch(Path dataDir, Path timer, Config settings, Instant now) {
     this.file = dataDir.resolve("last-backup");
     this.timer = timer;
@@ -52,12 +52,12 @@ public final class BackupWatch {
     }
   }
 
-  /** Returns the watch of a host whose timer is in the usual place. */
+  /** Creates a watch with the default path of the systemd timer. */
   public static BackupWatch ofHost(Path dataDir, Config settings, InstantSource clock) {
     return new BackupWatch(dataDir, TIMER, settings, clock.instant());
   }
 
-  /** Returns the age that the settings allow a backup; empty for {@code auto} and {@code off}. */
+  /** Returns the configured maximum backup age; empty for {@code auto} and {@code off}. */
   public static Optional<Duration> maxAge(Config settings) {
     if (settings.getString(SETTING).matches("auto|off|false")) {
       return Optional.empty();
@@ -71,7 +71,6 @@ public final class BackupWatch {
     return Optional.of(age);
   }
 
-  /** Records that a backup was saved and read back. */
   public void saved(Instant now) {
     last = SAVED + now;
     store();
@@ -86,7 +85,6 @@ public final class BackupWatch {
     }
   }
 
-  /** Returns when the last backup through this daemon was saved. */
   public Optional<Instant> lastSaved() {
     return Optional.of(last).filter(line -> line.startsWith(SAVED)).map(BackupWatch::time);
   }
@@ -95,7 +93,7 @@ public final class BackupWatch {
     return Instant.parse(line.substring(line.indexOf(' ') + 1));
   }
 
-  /** Returns the condition of a node whose backups are set up but have not succeeded in time. */
+  /** Returns a node condition if backups are set up but none has succeeded in time. */
   public Optional<NodeCondition> overdue(Instant now) {
     Optional<Instant> enabled =
         settings.getString(SETTING).equals("auto") ? enabled() : Optional.empty();
@@ -115,7 +113,6 @@ public final class BackupWatch {
                         .formatted(time(last).truncatedTo(ChronoUnit.SECONDS), advice)));
   }
 
-  /** Returns when the timer was enabled; empty if it is not. */
   private Optional<Instant> enabled() {
     try {
       return Optional.of(Files.getLastModifiedTime(timer, LinkOption.NOFOLLOW_LINKS).toInstant());

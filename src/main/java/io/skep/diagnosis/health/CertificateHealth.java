@@ -10,18 +10,18 @@ import java.time.Instant;
 import java.util.Comparator;
 import java.util.Optional;
 
-/** What is wrong with this node's certificate, and what the operator can do about it. */
+/** Describes problems with this node's certificate, and what the operator can do. */
 public final class CertificateHealth {
   /**
-   * How early to warn about the root's expiry. An operator must rotate the root, and all nodes must
-   * be online to learn about the new one.
+   * How early to warn about the root certificate's expiry. An operator must rotate the root, and
+   * all nodes must be online to learn about the new one.
    */
   private static final Duration ROOT_NOTICE = Duration.ofDays(90);
 
   /** How a node replaces a certificate that no other node accepts. */
   enum Renewal {
     WORKER_TOKEN,
-    /** For a manager that has not got the swarm's data yet. */
+    /** For a manager that has not received the swarm's data yet. */
     MANAGER_TOKEN,
     OWN_KEY,
     EXTERNAL_CA
@@ -61,7 +61,7 @@ public final class CertificateHealth {
     return lacksKey ? Renewal.EXTERNAL_CA : Renewal.OWN_KEY;
   }
 
-  /** None of these removes the node from its swarm, which on the last manager would end it. */
+  /** No remedy makes the node leave, because on the last manager that would end the swarm. */
   private static String remedy(Renewal renewal, boolean rootHasEnded) {
     return switch (renewal) {
       case WORKER_TOKEN -> byToken("worker");
@@ -80,10 +80,7 @@ public final class CertificateHealth {
         .formatted(role);
   }
 
-  /**
-   * Nodes renew their certificates long before they expire, so a certificate that is close to its
-   * expiry means that the renewal fails.
-   */
+  /** Also warns shortly before expiry, because a working renewal happens long before that. */
   static Optional<String> message(
       Instant begins, Instant ends, Instant rootEnds, Renewal renewal, Instant now) {
     if (now.isBefore(begins) || !now.isBefore(ends)) {

@@ -15,12 +15,11 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** The health of components that run inside the daemon. Each is ok or has an error message. */
+/** The health of the daemon's components, each either "ok" or an error message. */
 public final class ComponentHealth {
-  /** The status of a healthy component. */
   public static final String OK = "ok";
 
-  /** How long a demotion may take before it is reported; it usually takes less than a second. */
+  /** How long a demotion may take before it is reported; it usually takes under a second. */
   private static final Duration DEMOTION = Duration.ofSeconds(30);
 
   private ComponentHealth() {}
@@ -59,7 +58,7 @@ public final class ComponentHealth {
     return parts;
   }
 
-  /** Returns the component that a condition makes unhealthy; empty if another check shows it. */
+  /** Returns the component that a condition makes unhealthy; empty if it is shown elsewhere. */
   private static Optional<String> part(NodeCondition.Type type) {
     return switch (type) {
       case DISK_FULL, DISK_READ_ONLY -> Optional.of("disk");
@@ -68,7 +67,7 @@ public final class ComponentHealth {
       case CERTIFICATE_INVALID -> Optional.of("certificate");
       case CLOCK_WRONG -> Optional.of("clock");
       case DRIVER_UNAVAILABLE -> Optional.of("drivers");
-      // One host's firewall gives it to all nodes, which a load balancer must not all drop.
+      // One host's firewall can cause this on all nodes; a load balancer must not drop them all.
       case OVERLAY_BLOCKED -> Optional.empty();
       case ENGINE_UNAVAILABLE,
           BACKUP_OVERDUE,
@@ -81,7 +80,7 @@ public final class ComponentHealth {
     };
   }
 
-  /** A manager reports the clocks of all nodes. */
+  /** Reports the wrong clocks of all nodes, which only a manager knows. */
   private static String clocks(ExaminedNode manager) {
     String wrong =
         manager.clocks().stream().map(WrongClocks::words).collect(Collectors.joining(" "));

@@ -14,10 +14,10 @@ import java.util.Set;
 
 /** Finds a disk of this node that is full or read-only. All methods block. */
 final class DiskConditions {
-  /** A disk is full with less free space than this, or than a fiftieth of a small disk. */
+  /** A disk is full below this free space, or below a fiftieth of its size if that is less. */
   private static final long MIN_FREE_BYTES = 16L << 20;
 
-  /** The same for inodes; a container needs some dozens. */
+  /** The same limit for inodes; a container needs a few dozen. */
   private static final long MIN_FREE_INODES = 200;
 
   private static final int SMALL_DISK_SHARE = 50;
@@ -30,7 +30,7 @@ final class DiskConditions {
 
   private DiskConditions() {}
 
-  /** Checks the daemon's own directory. Only a write finds a quota. */
+  /** Checks the daemon's data directory with a test write, the only way to detect a quota. */
   static Optional<NodeCondition> ofDataDirectory(Path folder) {
     String what = "Skep's data directory " + folder;
     Path probe = folder.resolve(PROBE);
@@ -38,7 +38,8 @@ final class DiskConditions {
       Files.write(probe, new byte[1]);
       Files.delete(probe);
     } catch (NoSuchFileException leaving) {
-      return Optional.empty(); // The node leaves its swarm, or another check was quicker.
+      // The node is leaving its swarm, or a concurrent check deleted the file.
+      return Optional.empty();
     } catch (IOException e) {
       String reason =
           Objects.requireNonNullElse(
@@ -51,9 +52,7 @@ final class DiskConditions {
     return shortage(folder, what);
   }
 
-  /**
-   * Checks the engine's directory without a write, which the daemon's unit does not allow there.
-   */
+  /** Checks the engine's directory without writing, which the daemon's systemd unit forbids. */
   static Optional<NodeCondition> ofEngineRoot(Path root) {
     String what = "the Docker Engine's directory " + root;
     try {
@@ -67,8 +66,8 @@ final class DiskConditions {
   }
 
   /**
-   * Whether the file system itself is read-only, as after an error of its disk. The options of the
-   * mount do not count, since systemd gives the daemon a read-only view of most.
+   * Whether the file system itself is read-only, as after a disk error. Mount options do not count,
+   * because systemd mounts most file systems read-only for the daemon.
    */
   static boolean isOnReadOnlyFileSystem(Path path, List<String> mountInfo) {
     boolean readOnly = false;

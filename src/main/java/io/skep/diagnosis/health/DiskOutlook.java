@@ -8,19 +8,19 @@ import java.util.OptionalLong;
 import java.util.stream.Stream;
 
 /**
- * When the log will have filled a manager's disk.
+ * Forecasts when the event log will fill a manager's disk.
  *
  * @param stored the size of the log; empty if it is in Cassandra
- * @param free the bytes that are free in the data directory
+ * @param free the free bytes in the data directory
  */
 public record DiskOutlook(
     LogGrowth growth, OptionalLong stored, long free, RetentionSettings retention) {
-  /** A log that is this much above its limit shows that the archive does not keep up. */
+  /** A log above this multiple of its limit, plus slack, shows that archiving is behind. */
   private static final double OVERDUE = 1.5;
 
   private static final long SLACK = 64 << 20;
 
-  /** Returns the size at which the archive holds the log; empty if it does not. */
+  /** Returns the size to which archiving limits the log; empty if it cannot be relied on. */
   public Optional<Long> bound() {
     Stream<Long> byAge =
         retention
@@ -33,7 +33,7 @@ public record DiskOutlook(
         .min(Long::compare);
   }
 
-  /** An archive that has stopped must become overdue before the disk is full. */
+  /** Whether archiving is not overdue, and would show as overdue before the disk is full. */
   private boolean holds(double untilOverdue) {
     return untilOverdue >= 0 && untilOverdue < free;
   }

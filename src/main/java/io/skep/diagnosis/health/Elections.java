@@ -6,25 +6,24 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.Optional;
 
-/** Notices that the managers keep electing leaders, from the terms in the log. Thread-safe. */
+/** Detects frequent leader elections, from the Raft terms in the log. Thread-safe. */
 public final class Elections {
-  /** More than the restart of each of seven managers takes. */
+  /** More elections than restarting each of seven managers causes. */
   private static final int MANY = 8;
 
   private static final Duration PERIOD = Duration.ofMinutes(2);
 
-  /** A leader that has lasted this long has ended the trouble. */
+  /** A leader that has lasted this long clears the problem. */
   private static final Duration STABLE = Duration.ofSeconds(20);
 
   private final Instant since;
   private final Deque<Instant> terms = new ArrayDeque<>();
 
-  /** Counts the terms that begin from this time on, and not those that are read from before it. */
+  /** Counts only terms that begin at or after this time, not older ones read from the log. */
   public Elections(Instant since) {
     this.since = since;
   }
 
-  /** Records that a leader began its term at this time. */
   public synchronized void opened(Instant time) {
     if (!time.isBefore(since)) {
       terms.addLast(time);
@@ -34,7 +33,7 @@ public final class Elections {
     }
   }
 
-  /** Says what is wrong and what to do; empty if leaders last. */
+  /** Returns the problem and its remedy; empty if leadership is stable. */
   public synchronized Optional<String> trouble(Instant now) {
     if (terms.size() < MANY
         || terms.getFirst().isBefore(now.minus(PERIOD))

@@ -9,13 +9,13 @@ import java.util.Optional;
 import java.util.function.Supplier;
 
 /**
- * The state of a manager at one moment.
+ * A snapshot of a manager for health checks.
  *
- * @param stuck why its view has stopped following the log
- * @param unsigned why it does not sign its log
+ * @param stuck why its view has stopped following the event log
+ * @param unsigned why it does not sign its event log
  * @param replayed how its view differs from a replay of its log
- * @param duties empty unless it is the leader
- * @param outlook measures how fast its log grows; reads from disk
+ * @param duties the status of the leader's background jobs; empty on other managers
+ * @param outlook forecasts the growth of its log; reads from disk
  */
 public record ExaminedManager(
     SwarmView view,

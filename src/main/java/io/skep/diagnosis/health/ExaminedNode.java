@@ -13,7 +13,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 
-/** A node of a swarm, as the checks of {@code skep health} and {@code skep doctor} see it. */
+/** A swarm node, as the checks of {@code skep health} and {@code skep doctor} see it. */
 public interface ExaminedNode {
   SwarmState state();
 
@@ -22,42 +22,40 @@ public interface ExaminedNode {
   /** The nodes with wrong clocks, as reported by the leader. */
   List<Frame.Clock> clocks();
 
-  /** The nodes that have no gossip with the others of their cell, as far as this one knows. */
+  /** The nodes known to have no gossip contact with the other nodes of their gossip group. */
   Set<NodeId> withoutGossip(SwarmView view);
 
-  /** What this host lacks to connect its containers to others; empty if nothing. */
+  /** What this host is missing for overlay networks; empty if nothing. */
   Optional<String> networkTrouble();
 
-  /** Why the last attempt to apply the swarm's networks has failed; empty if it has not. */
+  /** Why the last attempt to apply the swarm's network settings failed; empty if it did not. */
   Optional<String> networkFailure();
 
-  /** On which ways to other nodes packets are lost; empty if on none. */
+  /** The conditions for paths to other nodes that lose packets. */
   List<NodeCondition> packetLoss();
 
-  /** How this host has lost its advertised address, with the remedy; empty if it has it. */
+  /** A message with a remedy if this host has lost its advertised address. */
   Optional<String> addressTrouble();
 
-  /** The backups that are made through this node. */
   BackupWatch backups();
 
-  /** The directory with this node's files. */
   Path dataDirectory();
 
-  /** The directories with the engine's files and images, if they are known and on this host. */
+  /** The engine's data and image directories, if they are known and on this host. */
   List<Path> engineDirectories();
 
-  /** What is wrong with the CSI drivers of this host that did not answer the last time. */
+  /** The errors of this host's CSI drivers that did not answer their last call. */
   List<String> driverTroubles();
 
   /** Where the CSI plugins of this host's engine are expected; blocks. */
   List<DriverPlace> driverPlugins();
 
-  /** What on this host is in the way of the swarm's networks; may take some seconds. */
+  /** Inspects this host for what blocks the swarm's networks; may take a few seconds. */
   AgentAnswer examineHost() throws InterruptedException;
 
-  /** The present state of its manager; empty on a worker. */
+  /** The current state of this node's manager role; empty on a worker. */
   Optional<ExaminedManager> asManager();
 
-  /** Why this promoted node stays a worker; empty if nothing hinders it. */
+  /** Why this promoted node is still a worker; empty if nothing blocks the promotion. */
   Optional<String> promotionTrouble();
 }

@@ -10,8 +10,9 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * Finds the conditions of this node. The agent adds that of the engine and reports them to the
- * leader; {@code skep health} and {@code skep doctor} show them on the node itself.
+ * Finds this node's conditions (problems such as a full disk). The agent adds the engine's
+ * condition and reports them to the leader; {@code skep health} and {@code skep doctor} show them
+ * on the node itself.
  */
 public final class HostConditions {
   private HostConditions() {}

@@ -7,11 +7,9 @@ import java.util.SequencedMap;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
-/** Picks the command to run next for a fault of a host. */
+/** Picks the command to suggest for a problem of a host. */
 public final class HostRemedies {
-  /**
-   * A message may come from another node, or name a last resort, so only these are taken from it.
-   */
+  /** Allowlist, because a message may come from another node or name a last resort. */
   private static final List<String> ON_THE_HOST =
       List.of(
           "systemctl start docker",
@@ -33,7 +31,7 @@ public final class HostRemedies {
 
   private HostRemedies() {}
 
-  /** Returns the command for the message of a condition, with where to run it. */
+  /** Returns the known command that the message quotes, and where to run it. */
   public static String of(String message, String host) {
     Predicate<String> isNamed = command -> message.contains('"' + command + '"');
     return Stream.concat(
@@ -43,9 +41,7 @@ public final class HostRemedies {
         .orElse("skep doctor  # on " + host);
   }
 
-  /**
-   * Returns the components with a journal that only waits for its quorum after the cause of that.
-   */
+  /** Moves the journal last if it only waits for a quorum, so that the cause comes first. */
   public static Map<String, String> causesFirst(Map<String, String> components) {
     SequencedMap<String, String> ordered = new LinkedHashMap<>(components);
     String journal = components.getOrDefault("journal", "");

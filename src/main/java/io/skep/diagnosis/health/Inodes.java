@@ -13,12 +13,12 @@ import java.nio.file.Path;
 import java.util.Optional;
 
 /**
- * How many files a file system can hold, and how many more. Java has no call for this.
+ * The inode counts of a file system, from statvfs(3) because Java has no API for them.
  *
  * @param total 0 if there is no limit, as on Btrfs
  */
 record Inodes(long total, long free) {
-  /** The size of {@code struct statvfs} on 64-bit Linux is 14 such fields. */
+  /** Room for {@code struct statvfs}, which is 14 longs on 64-bit Linux. */
   private static final int FIELDS = 16;
 
   private static final int F_FILES = 5;
@@ -35,7 +35,7 @@ record Inodes(long total, long free) {
                   Linker.nativeLinker()
                       .downcallHandle(function, FunctionDescriptor.of(JAVA_INT, ADDRESS, ADDRESS)));
 
-  /** Asks the kernel; empty if it does not tell. */
+  /** Returns the counts; empty if the call fails or is unavailable. */
   static Optional<Inodes> of(Path folder) {
     try (Arena arena = Arena.ofConfined()) {
       MemorySegment answer = arena.allocate(JAVA_LONG, FIELDS);

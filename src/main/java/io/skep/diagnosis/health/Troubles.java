@@ -14,7 +14,7 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** Describes what keeps a manager from doing its work, and what to do about it. */
+/** Describes the problems that keep a manager from working, and what to do about them. */
 public final class Troubles {
   /** Longer than an election, or than a slow disk takes for a write. */
   private static final Duration STUCK = Duration.ofSeconds(10);
@@ -26,7 +26,7 @@ public final class Troubles {
 
   private Troubles() {}
 
-  /** Reports writes that neither succeed nor fail, from how long the oldest one has waited. */
+  /** Reports writes that neither succeed nor fail, given how long the oldest has waited. */
   public static Optional<String> ofWrites(Duration longestWait) {
     return longestWait.compareTo(STUCK) < 0
         ? Optional.empty()
@@ -37,7 +37,7 @@ public final class Troubles {
                 + CHECK_MAJORITY);
   }
 
-  /** Reports services that lack tasks because they are stored above a limit. */
+  /** Reports services that get no more tasks because their spec exceeds a limit. */
   public static Optional<String> ofLimits(Limits limits, SwarmView view) {
     List<String> held = new ArrayList<>();
     view.services()
@@ -61,7 +61,7 @@ public final class Troubles {
         : Optional.of(held.stream().sorted().limit(NAMED).collect(Collectors.joining(" ")));
   }
 
-  /** Reports managers that do not answer, with how many more may fail. */
+  /** Reports unreachable managers, and how many the quorum needs. */
   public static Optional<String> ofQuorum(SwarmView view) {
     List<Node> managers =
         view.nodes().values().stream()
@@ -77,7 +77,7 @@ public final class Troubles {
                 .formatted(left, managers.size(), quorum));
   }
 
-  /** Names the managers that a leader needs, as far as this view knows them. */
+  /** Lists the managers in this view, and how many of them an election needs. */
   public static Optional<String> ofMissingLeader(SwarmView view) {
     DisplayNames names = new DisplayNames(view);
     List<String> managers =

@@ -1,4 +1,4 @@
-/** Rules that tell when a manager is unhealthy although it runs. */
+/** The health checks of a running node or manager, as shown by {@code skep health}. */
 @NullMarked
 package io.skep.diagnosis.health;
 

@@ -19,7 +19,7 @@ import javax.net.ssl.SSLSocket;
 import javax.net.ssl.TrustManager;
 import javax.net.ssl.X509TrustManager;
 
-/** Gets the certificate for a domain from a port, by a TLS handshake that ends with its arrival. */
+/** Fetches a server's certificate for a domain with an aborted TLS handshake. */
 public final class CertificateProbe {
   private static final int TIMEOUT_MILLIS = 4_000;
   private static final int DNS_NAME = 2;
@@ -29,7 +29,7 @@ public final class CertificateProbe {
 
   private CertificateProbe() {}
 
-  /** Keeps the chain of a server, and refuses it, as nothing is to be sent. */
+  /** Records the server's chain, and rejects it because no data is to be sent. */
   private static final class ChainRecorder implements X509TrustManager {
     private List<X509Certificate> chain = List.of();
     private String keyExchange = "";
@@ -54,7 +54,7 @@ public final class CertificateProbe {
     }
   }
 
-  /** Blocks for up to a few seconds. The domain is not looked up in DNS. */
+  /** Blocks for up to a few seconds. The domain is only sent as SNI, not resolved. */
   public static ServedCertificate ask(InetSocketAddress port, String domain, Instant now) {
     ChainRecorder recorder = new ChainRecorder();
     String silence = port.getHostString() + ":" + port.getPort() + " does not answer with TLS";
@@ -69,7 +69,7 @@ public final class CertificateProbe {
         socket.connect(port, TIMEOUT_MILLIS);
         socket.startHandshake();
       } catch (IOException _) {
-        // The recorder ends each handshake that gets as far as a certificate.
+        // Expected: the recorder aborts every handshake that delivers a certificate.
       }
       return recorder.chain.isEmpty()
           ? ServedCertificate.unreachable(silence)

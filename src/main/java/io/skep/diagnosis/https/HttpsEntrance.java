@@ -12,14 +12,11 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/**
- * The service that publishes port 443, and the addresses at which nodes that are up accept its
- * connections.
- */
+/** The service that publishes port 443, and the addresses of ready nodes with its tasks. */
 public record HttpsEntrance(String service, List<String> addresses) {
   private static final int PORT = 443;
 
-  /** Returns the entrance of a swarm; empty if no service publishes the port. */
+  /** Returns empty if no service publishes the port. */
   public static Optional<HttpsEntrance> of(SwarmView view) {
     return view.services().entrySet().stream()
         .flatMap(
@@ -33,7 +30,7 @@ public record HttpsEntrance(String service, List<String> addresses) {
         .min(Comparator.comparing(HttpsEntrance::service));
   }
 
-  /** The nodes of its tasks accept connections both in the routing mesh and in host mode. */
+  /** Uses the nodes with running tasks, which works in both ingress and host mode. */
   private static List<String> addresses(SwarmView view, ServiceId id) {
     return view.tasksOf(id).stream()
         .sorted()
@@ -45,7 +42,7 @@ public record HttpsEntrance(String service, List<String> addresses) {
         .toList();
   }
 
-  /** Returns the certificate that a swarm serves for a domain. Blocks for up to a few seconds. */
+  /** Fetches the certificate that the swarm serves for a domain; blocks for a few seconds. */
   public static ServedCertificate certificate(SwarmView view, String domain, Instant now) {
     HttpsEntrance entrance = of(view).orElse(null);
     if (entrance == null) {

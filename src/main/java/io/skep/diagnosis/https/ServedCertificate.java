@@ -8,17 +8,16 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a client gets when it asks the swarm for a domain over TLS.
+ * The certificate that a TLS client gets from the swarm for a domain.
  *
  * @param issuer empty unless there is a certificate for the domain
  * @param summary the state in a sentence
  */
 public record ServedCertificate(
     State state, String issuer, @Nullable Instant notAfter, String summary) {
-  /** A certificate expires soon in this last part of its lifetime; a proxy renews it earlier. */
+  /** A certificate is EXPIRING in the last sixth of its lifetime; a proxy renews it earlier. */
   private static final int EXPIRING_DIVISOR = 6;
 
-  /** Only {@link #VALID} is good. */
   public enum State {
     VALID,
     EXPIRING,
@@ -32,12 +31,7 @@ public record ServedCertificate(
     return new ServedCertificate(State.UNREACHABLE, "", null, "not served, as " + why);
   }
 
-  /**
-   * Judges the certificate of a handshake.
-   *
-   * @param names the DNS names in the certificate
-   * @param isTrusted whether its chain leads to a root that this node trusts
-   */
+  /** Evaluates a certificate, given its DNS names and whether this node trusts its chain. */
   static ServedCertificate of(
       String domain,
       List<String> names,

@@ -23,7 +23,7 @@ import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
 
-/** Follows a connection from a container to others in the same network. */
+/** Traces a connection hop by hop from a client container through an overlay network. */
 final class ContainerTrace {
   private static final Duration LIMIT = Duration.ofSeconds(10);
 
@@ -48,7 +48,7 @@ final class ContainerTrace {
     this.name = KnownNetworks.name(client);
   }
 
-  /** Follows a connection to a service by its name. */
+  /** Traces a connection to a service by its name. */
   void toService(ServiceEndpoint service) {
     Optional<OverlayNetwork> common = common(service.name(), service.aliases().keySet());
     if (common.isEmpty()) {
@@ -73,13 +73,13 @@ final class ContainerTrace {
     follow(network, vip, ready);
   }
 
-  /** Follows a connection to a container by its address. */
+  /** Traces a connection to a container by its address. */
   void toContainer(TaskEndpoint target) {
     common(KnownNetworks.name(target), target.addresses().keySet())
         .ifPresent(network -> follow(network, "", List.of(target)));
   }
 
-  /** The network that both are in, by which the name is found; empty if the way ends here. */
+  /** Returns a network shared by client and target; else fails the trace and returns empty. */
   private Optional<OverlayNetwork> common(String target, Collection<String> theirs) {
     Peer node = known.node(client.node()).orElseThrow();
     if (!isWell(node)) {
@@ -116,7 +116,7 @@ final class ContainerTrace {
     return trace.stops(node.name(), NodeFaults.missing(there).orElse("the node is down"));
   }
 
-  /** Asks all nodes on the way at the same time, and then goes through their answers. */
+  /** Queries all nodes on the path in parallel, and then checks their routes in order. */
   private void follow(OverlayNetwork network, String vip, List<TaskEndpoint> targets) {
     Peer node = known.node(client.node()).orElseThrow();
     String own = address(client, network);
@@ -132,7 +132,7 @@ final class ContainerTrace {
         others.add(there.name());
       }
     }
-    // The settings do not tell what firewalls drop.
+    // Send real probes too, because the routes do not show what firewalls drop.
     Ways ways = Ways.check(check, node, others);
     Routes routes = routes(start).orElse(null);
     if (routes != null
@@ -147,7 +147,6 @@ final class ContainerTrace {
     return container.addresses().getOrDefault(network.id(), "");
   }
 
-  /** An answer that is on its way. */
   private record Answer(
       Peer node, ReadRoutes question, CompletableFuture<Optional<AgentAnswer>> later) {}
 
@@ -156,7 +155,7 @@ final class ContainerTrace {
         node, question, agents.ask(new NodeId(node.id()), question, LIMIT).toCompletableFuture());
   }
 
-  /** Waits for an answer; empty if the way ends here. */
+  /** Waits for a node's routes; on failure, adds a failed step and returns empty. */
   private Optional<Routes> routes(Answer asked) {
     String node = asked.node().name();
     AgentAnswer answer =
@@ -173,7 +172,7 @@ final class ContainerTrace {
     return Optional.of(routes);
   }
 
-  /** Whether the kernel replaces the virtual IP by the addresses of exactly the ready tasks. */
+  /** Checks that the kernel maps the virtual IP to exactly the ready tasks' addresses. */
   private boolean isReplaced(Peer node, Routes routes, String vip, List<String> addresses) {
     if (vip.isEmpty()) {
       return true;
@@ -198,7 +197,7 @@ final class ContainerTrace {
     }
     String behind = routes.nodes().getOrDefault(address, "no node");
     String device = "vx" + network.vxlan();
-    // Encrypted packets go to an address inside of the tunnel.
+    // Encrypted packets go to an address inside the tunnel, not to the node's address.
     boolean isRight =
         network.isEncrypted()
             ? routes.nodes().containsKey(address)

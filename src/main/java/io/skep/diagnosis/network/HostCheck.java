@@ -21,18 +21,14 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
-/** Asks all nodes at the same time what on their hosts is in the way of the swarm's networks. */
+/** Queries all nodes in parallel for problems on their hosts that block swarm networks. */
 final class HostCheck {
   /** Longer than a busy node needs to probe its firewalls. */
   private static final Duration LIMIT = Duration.ofSeconds(25);
 
   private HostCheck() {}
 
-  /**
-   * Checks the hosts; blocks.
-   *
-   * @param found the faults of the ways between them, which the report begins with
-   */
+  /** Checks the hosts, and adds the results to the faults found between them; blocks. */
   static NetworkReport of(SwarmView view, PathCheck.Found found, AgentQuestions agents) {
     List<NetworkFault> known = found.faults();
     List<Closed> closed = found.closed();
@@ -80,7 +76,10 @@ final class HostCheck {
     return new NetworkReport(view.nodes().size(), faults, unchecked, oldLayout);
   }
 
-  /** A port that is open to some clients only is closed to the probes on purpose. */
+  /**
+   * Whether a host's report explains a broken path to a task: by a network problem, a blocking
+   * rule, or a port that is deliberately open to some clients only.
+   */
   private static boolean explains(HostReport report, Peer node, TaskWays.Broken way) {
     return (way.from().equals(node) || way.to().equals(node))
         && (!report.problem().isEmpty()
@@ -92,7 +91,7 @@ final class HostCheck {
     return new Sender(way.from().address(), way.port());
   }
 
-  /** The fault of a closed port, with the command if the host's own firewall closes it. */
+  /** Returns a closed port's fault, with a command if the host's own firewall closes it. */
   static NetworkFault withCommand(Closed way, HostReport report) {
     NetworkFault fault = way.fault();
     return report.closed().stream()

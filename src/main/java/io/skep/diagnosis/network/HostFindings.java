@@ -11,7 +11,7 @@ import java.util.List;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
-/** Puts what a node has said about its host into words, each finding with what to do. */
+/** Turns a node's report about its host's network setup into findings with remedies. */
 public final class HostFindings {
   private static final String MANUAL = "docs/firewalls.md";
   private static final int MOST_NAMED = 10;
@@ -19,11 +19,7 @@ public final class HostFindings {
 
   private HostFindings() {}
 
-  /**
-   * Returns the findings of one node.
-   *
-   * @param node its name for people
-   */
+  /** Returns the findings of the node with this display name and ID. */
   public static NetworkReport of(String node, NodeId id, AgentAnswer answer) {
     if (!(answer instanceof HostReport report)) {
       String reason =
@@ -76,6 +72,7 @@ public final class HostFindings {
             : on(node, blocked.command()));
   }
 
+  /** Explains how to convert a network whose gateway is on the host, as in Skep 0.2.0. */
   private static NetworkFault oldLayout(String node, NodeId id, OldNetwork network) {
     StringBuilder problem = new StringBuilder("network " + network.name() + " has the old layout");
     List<String> steps = new ArrayList<>();
@@ -105,17 +102,16 @@ public final class HostFindings {
         .collect(Collectors.joining(" && "));
   }
 
-  /** A remedy that is a command for a node's shell. */
+  /** Formats a remedy that is a shell command to run on a node. */
   static String on(String node, String command) {
     return "on " + node + ": " + command;
   }
 
-  /** A name as one word of a command. */
   static String word(String name) {
     return PLAIN.matcher(name).matches() ? name : "'" + name.replace("'", "'\\''") + "'";
   }
 
-  /** The first of these names, and how many more there are. */
+  /** Lists the first names, and how many more there are. */
   static String some(List<String> names) {
     String first = names.stream().limit(MOST_NAMED).collect(Collectors.joining(", "));
     return names.size() > MOST_NAMED
@@ -123,7 +119,7 @@ public final class HostFindings {
         : first;
   }
 
-  /** The problem may quote a program's output, which must not steer the reader's terminal. */
+  /** Strips control characters, because the problem may quote a program's output. */
   static NetworkFault finding(String node, String problem, String remedy) {
     return new NetworkFault(
         node, "", problem.replaceAll("[\\s\\p{Cc}\\p{Cf}]+", " ").strip(), remedy);

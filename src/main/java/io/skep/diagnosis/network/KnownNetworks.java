@@ -24,7 +24,7 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/** What the managers tell nodes of the networks, and the reasons behind it. All maps are by id. */
+/** Lookups in the network state that managers send to nodes. Maps are keyed by ID. */
 final class KnownNetworks {
   private final SwarmView view;
   private final NetworkUpdate told;
@@ -50,7 +50,7 @@ final class KnownNetworks {
     return told.nodes();
   }
 
-  /** The networks with these ids, by name. */
+  /** The networks with these IDs, sorted by name. */
   List<OverlayNetwork> networks(Collection<String> ids) {
     return ids.stream()
         .flatMap(id -> Optional.ofNullable(networks.get(id)).stream())
@@ -79,7 +79,6 @@ final class KnownNetworks {
         .findFirst();
   }
 
-  /** The protocol of a published port; TCP is the default. */
   static String protocol(@Nullable String given) {
     return given == null || given.isEmpty() ? "tcp" : given;
   }
@@ -88,7 +87,7 @@ final class KnownNetworks {
     return all.stream().filter(each -> id.apply(each).equals(wanted)).findFirst();
   }
 
-  /** The tasks of a service that take connections. */
+  /** The tasks of a service that accept connections. */
   List<TaskEndpoint> ready(String service) {
     List<TaskEndpoint> tasks =
         told.tasks().stream().filter(task -> task.service().equals(service)).toList();
@@ -97,7 +96,7 @@ final class KnownNetworks {
         .toList();
   }
 
-  /** Why a service has no ready task. */
+  /** Explains why a service has no ready task. */
   String whyNone(String service) {
     ServiceId id = new ServiceId(service);
     String name = view.service(id).map(Versioned::value).map(Service::name).orElse(service);
@@ -112,7 +111,6 @@ final class KnownNetworks {
     return name + " has no ready task: " + (reasons.isEmpty() ? "it has no tasks" : reasons);
   }
 
-  /** The state of a task, and why it is in it. */
   static String state(Task task) {
     String error = task.status().err() == null ? task.status().message() : task.status().err();
     return "%s.%d is %s (%s)"
@@ -123,7 +121,7 @@ final class KnownNetworks {
             error);
   }
 
-  /** The name of a task for people, as in {@code web.1}. */
+  /** The short name of a task, such as {@code web.1}. */
   static String name(TaskEndpoint endpoint) {
     return endpoint.service().isEmpty()
         ? endpoint.name()

@@ -23,9 +23,9 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Checks whether containers on different nodes can reach each other: nodes send probes to each
- * other, all at the same time. One check runs at a time; requests that come meanwhile share the
- * next. Thread-safe.
+ * Checks whether containers on different nodes can reach each other, by having nodes probe each
+ * other in parallel. One check runs at a time; requests that arrive in the meantime share the next
+ * one. Thread-safe.
  */
 public final class NetworkCheck {
   private final LiveView live;
@@ -35,24 +35,19 @@ public final class NetworkCheck {
   private final ReentrantLock turn = new ReentrantLock(true);
   private @Nullable Round next;
 
-  /**
-   * The result of a check.
-   *
-   * @param nodes how many nodes the swarm has
-   */
+  /** The faults found, and the number of nodes in the swarm. */
   public record Result(int nodes, List<NetworkFault> faults) {
-    /** Copies the list. */
     public Result {
       faults = List.copyOf(faults);
     }
 
-    /** Whether a node has not answered, as one does whose session has just been renewed. */
+    /** Whether a node did not answer, as happens right after its session was renewed. */
     public boolean lacksAnswers() {
       return faults.stream().anyMatch(PathCheck::isUnchecked);
     }
   }
 
-  /** A check that has not begun, and the nodes that want it. */
+  /** A check that has not started yet, and the nodes that it must cover. */
   private static final class Round {
     final CompletableFuture<Result> result = new CompletableFuture<>();
     final CompletableFuture<NetworkReport> report = new CompletableFuture<>();
@@ -61,10 +56,10 @@ public final class NetworkCheck {
   }
 
   /**
-   * Creates the checks of a manager.
+   * Creates the checker of a manager.
    *
    * @param clocksApart the nodes with wrong clocks, and how far they are ahead
-   * @param threads runs checks; must allow blocking
+   * @param threads runs the checks; must allow blocking
    */
   public NetworkCheck(
       LiveView live,
@@ -77,7 +72,7 @@ public final class NetworkCheck {
     this.threads = threads;
   }
 
-  /** Creates the checks of a swarm in which no agent answers, as in a warm-up. */
+  /** Creates a checker for which no agent answers, as in a warm-up. */
   public static NetworkCheck withoutAgents(LiveView live) {
     return new NetworkCheck(
         live,
@@ -86,17 +81,17 @@ public final class NetworkCheck {
         Runnable::run);
   }
 
-  /** Checks the ways between all nodes, their hosts, and whether tasks lack their networks. */
+  /** Checks the paths between all nodes, their hosts, and whether tasks have their networks. */
   public CompletionStage<NetworkReport> all() {
     return with(live.current().nodes().keySet(), true).report;
   }
 
-  /** Checks the ways between one node and all others; returns only faults that concern it. */
+  /** Checks the paths between one node and all others; returns only that node's faults. */
   public CompletionStage<Result> of(NodeId node) {
     return with(Set.of(node), false).result.thenApply(result -> concerning(node, result));
   }
 
-  /** Follows a connection; see {@link NetworkTrace}. */
+  /** Traces a connection; see {@link NetworkTrace}. */
   public CompletionStage<List<TraceStep>> trace(TraceEnd from, TraceEnd to) {
     return CompletableFuture.supplyAsync(
         () -> NetworkTrace.of(live.current(), from, to, agents, this), threads);
@@ -150,7 +145,7 @@ public final class NetworkCheck {
         each.able().stream()
             .collect(Collectors.partitioningBy(peer -> peer.address().contains(":")));
     for (List<Peer> group : byVersion.values()) {
-      // Nodes whose addresses are of different IP versions carry nothing to each other.
+      // Nodes whose addresses have different IP versions exchange no traffic.
       PathCheck.Found found = PathCheck.of(view, group, round.nodes, scope, agents);
       faults.addAll(found.faults());
       closed.addAll(found.closed());

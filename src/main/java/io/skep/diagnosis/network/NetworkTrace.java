@@ -13,8 +13,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Follows a connection hop by hop: through what the managers have decided, and through what the
- * kernels of the nodes on its way hold at this moment.
+ * Traces a connection hop by hop, through the managers' network state and the current kernel
+ * settings of the nodes on its path.
  */
 final class NetworkTrace {
   private final KnownNetworks known;
@@ -28,7 +28,7 @@ final class NetworkTrace {
     this.check = check;
   }
 
-  /** Returns the steps; if one does not work, it is the last. Blocks for some seconds. */
+  /** Returns the steps up to the first that fails. Blocks for a few seconds. */
   static List<TraceStep> of(
       SwarmView view, TraceEnd from, TraceEnd to, AgentQuestions agents, NetworkCheck check) {
     NetworkTrace trace = new NetworkTrace(view, agents, check);
@@ -102,7 +102,7 @@ final class NetworkTrace {
     }
   }
 
-  /** The container at an end; empty, with a step that says why, if it is in no network. */
+  /** Returns the endpoint; for a task without a ready one, adds a failed step instead. */
   private Optional<TaskEndpoint> container(TraceEnd end) {
     if (end instanceof TraceEnd.OfTask(TaskId id)) {
       Optional<TaskEndpoint> endpoint = known.endpoint(id.value());

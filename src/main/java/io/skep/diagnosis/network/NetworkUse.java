@@ -21,19 +21,15 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Says why a task is or is not in a network, and who uses the addresses of one. */
+/** Explains why a task is or is not in a network, and who uses a network's addresses. */
 public record NetworkUse(SwarmView view) {
-  /**
-   * The place of a task in a network.
-   *
-   * @param reason why it does not take part; null if it does, or need not
-   */
+  /** A task's membership in a network; {@code reason} says why it is missing, else null. */
   public record Place(String network, @Nullable String address, @Nullable String reason) {}
 
-  /** An address, and who has it. */
+  /** An address, and the service, task or container that has it. */
   public record Holder(String address, String user) {}
 
-  /** Returns the places of a task in the networks of its service. */
+  /** Returns the task's membership in each network of its service. */
   public List<Place> places(Task task) {
     return view
         .service(task.serviceId())
@@ -74,7 +70,7 @@ public record NetworkUse(SwarmView view) {
             : "no address left in " + name(network));
   }
 
-  /** Returns who has the addresses of a network, in their order. */
+  /** Returns the holders of a network's addresses, sorted by address. */
   public List<Holder> holders(NetworkId id, Network network) {
     DisplayNames names = new DisplayNames(view);
     SortedMap<Long, Holder> all = new TreeMap<>();

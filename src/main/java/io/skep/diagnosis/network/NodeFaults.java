@@ -15,7 +15,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 
-/** What keeps a node from all others, as far as managers know it without asking. */
+/** Finds the faults that cut a node off from all others, from the managers' state alone. */
 final class NodeFaults {
   private static final String PACKAGES = "nftables iptables util-linux";
 
@@ -42,7 +42,7 @@ final class NodeFaults {
         .toList();
   }
 
-  /** The faults of nodes that are down or lack something. A promotion is no fault. */
+  /** The faults of nodes that are down or cannot run networks, except during a promotion. */
   List<NetworkFault> ofNodes() {
     return view.nodes().entrySet().stream()
         .filter(node -> !NodeStatus.PROMOTED.equals(node.getValue().value().status().message()))
@@ -50,7 +50,7 @@ final class NodeFaults {
         .toList();
   }
 
-  /** The faults of clocks. Certificates and the order of events depend on them. */
+  /** Reports wrong clocks, because certificates and the order of events depend on them. */
   List<NetworkFault> ofClocks(Map<NodeId, Duration> ahead) {
     List<NetworkFault> faults = new ArrayList<>();
     ahead.forEach(
@@ -92,7 +92,10 @@ final class NodeFaults {
                         : "see the requirements in docs/requirements.md"));
   }
 
-  /** A manager from before a restore or a forced cluster would compete with the present ones. */
+  /**
+   * Returns the remedy for a node that is not ready. It never advises starting a manager from
+   * before a restore or a forced new cluster, which would compete with the current managers.
+   */
   private String absent(NodeId id, Node node) {
     String remove =
         node.managerStatus() == null
@@ -110,7 +113,7 @@ final class NodeFaults {
         + remove;
   }
 
-  /** What a node lacks to carry networks, in its own words; empty if it lacks nothing. */
+  /** What the node reports as missing for overlay networks; empty if nothing. */
   static Optional<String> missing(Node node) {
     return Optional.ofNullable(node.description()).flatMap(NodeDescription::apart);
   }

@@ -18,15 +18,15 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Has the nodes try whether full-sized packets pass between them, without being asked: soon after
- * the nodes or the sizes have changed or a first loss was found, and every minute. Each node
- * reports its own losses as a condition. Not thread-safe.
+ * Has the nodes probe in the background whether full-sized packets pass between them: every minute,
+ * and soon after the node count or the MTU has changed or a first loss was found. Each node reports
+ * its own losses as a node condition. Not thread-safe.
  */
 public final class PacketSizeWatch implements Runnable {
   /** The leader calls {@link #run} every ten seconds. */
   private static final int RUNS_PER_CHECK = 6;
 
-  /** Of a larger swarm, each check takes so many by chance, and some that have lost packets. */
+  /** In a larger swarm, a check samples this many nodes, first those that lost packets. */
   private static final int MOST_NODES = 32;
 
   private final LiveView live;
@@ -40,7 +40,7 @@ public final class PacketSizeWatch implements Runnable {
     this.agents = agents;
   }
 
-  /** Checks if that is due; blocks. */
+  /** Runs a check if one is due; blocks. */
   @Override
   public void run() {
     SwarmView view = live.current();

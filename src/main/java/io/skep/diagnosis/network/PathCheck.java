@@ -43,8 +43,8 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One check of the ways between nodes. In each of its three steps all nodes are asked at the same
- * time: to listen, to send probes, and whom they have heard.
+ * One check of the network paths between nodes. It has three steps, each sent to all nodes in
+ * parallel: listen for probes, send probes, and report whose probes arrived.
  */
 final class PathCheck {
   /** Longer than a busy node needs for a step. */
@@ -57,10 +57,10 @@ final class PathCheck {
   private final List<NetworkFault> faults = new ArrayList<>();
 
   /**
-   * What a check has found.
+   * The results of a check.
    *
-   * @param closed each is among the faults too
-   * @param ways to tasks, as far as no fault explains them
+   * @param closed the closed ports, each of which is also among the faults
+   * @param ways the broken paths to tasks that no fault explains
    */
   record Found(
       List<NetworkFault> faults, List<PathResults.Closed> closed, List<TaskWays.Broken> ways) {}
@@ -70,11 +70,7 @@ final class PathCheck {
     nodes.forEach(node -> this.nodes.put(node.id(), node));
   }
 
-  /**
-   * Checks the ways between nodes; blocks.
-   *
-   * @param wanted only ways that begin or end at one of them are tried
-   */
+  /** Checks the paths that begin or end at one of the selected nodes; blocks. */
   static Found of(
       SwarmView view,
       List<Peer> nodes,
@@ -86,7 +82,7 @@ final class PathCheck {
     return new PathCheck(agents, nodes).run(question, networks, wanted);
   }
 
-  /** Nobody is told unasked about a network that nothing uses. */
+  /** Returns the networks to check; the background size check skips unused ones. */
   static List<OverlayNetwork> networks(SwarmView view, @Nullable Scope scope) {
     SharedObjects shared = view.shared();
     Set<NetworkId> used = new HashSet<>();
@@ -177,8 +173,8 @@ final class PathCheck {
   }
 
   /**
-   * Asks all nodes. One without an answer of the expected kind takes no further part, since the
-   * others cannot reach it now, whatever the way is like.
+   * Queries all nodes. A node without an answer of the expected type is dropped from the check,
+   * because its probes would fail whatever the state of the path.
    */
   private <T extends AgentAnswer> Map<String, T> ask(
       Class<T> kind, Function<String, AgentQuestion> question) {

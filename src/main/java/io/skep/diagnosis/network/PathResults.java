@@ -14,16 +14,16 @@ import java.util.Set;
 import java.util.stream.Stream;
 
 /**
- * What nodes have found out about the ways between them. All maps are by node id.
+ * The results of the probes between nodes, and the faults that they show. Maps are by node ID.
  *
- * @param port the UDP port that the probes took
+ * @param port the UDP port of the probes
  * @param mtu the size of the largest packet that must pass inside VXLAN, in bytes
- * @param networks those for whose sake it must
- * @param nodes those that took part
- * @param devices the network device by which each node sends
- * @param tried the ways that each node tried, by the node at their end
- * @param heard the nodes whose probes have arrived
- * @param encryption whether nodes can take part in encrypted networks; empty if there is none
+ * @param networks the networks that determine the MTU
+ * @param nodes the nodes that took part
+ * @param devices the network device through which each node sends
+ * @param tried each node's probe results, by target node
+ * @param heard for each node, the nodes whose probes it received
+ * @param encryption each node's support for encrypted networks; empty if there are none
  */
 record PathResults(
     int port,
@@ -35,7 +35,7 @@ record PathResults(
     Map<String, Set<String>> heard,
     Map<String, Encryption> encryption) {
 
-  /** Packets of one node that do not arrive at a UDP port of another. */
+  /** A UDP port of one node that another node's packets do not reach. */
   record Closed(Peer from, Peer to, int port) {
     NetworkFault fault() {
       return closed(from, to, port);
@@ -49,7 +49,7 @@ record PathResults(
     return fault.problem().startsWith(TOO_LARGE);
   }
 
-  /** Names what is broken, one fault for each direction. */
+  /** Returns the faults, separately for each direction. */
   List<NetworkFault> faults() {
     List<NetworkFault> faults = new ArrayList<>();
     for (Peer from : nodes.values()) {
@@ -70,7 +70,7 @@ record PathResults(
     return faults;
   }
 
-  /** The ways behind those of the {@link #faults} that name a closed port. */
+  /** Returns the closed ports that {@link #faults} reports. */
   List<Closed> closedPorts() {
     Set<NetworkFault> faults = Set.copyOf(faults());
     List<Closed> all = new ArrayList<>();
@@ -101,7 +101,7 @@ record PathResults(
                     "apt install wireguard-tools wireguard-go, then restart its daemon"));
   }
 
-  /** Whether both nodes can encrypt, but such packets do not arrive. */
+  /** Whether both nodes support encryption, but encrypted packets do not arrive. */
   private boolean isTunnelClosed(Peer from, Peer to) {
     Encryption here = encryption.get(from.id());
     Encryption there = encryption.get(to.id());
@@ -137,13 +137,13 @@ record PathResults(
         sizes.remedy(networks, largest));
   }
 
-  /** Whether the way back has a fault for which transfers fail in both directions. */
+  /** Whether this path loses large packets, which also breaks transfers the other way. */
   private boolean isExplained(Peer from, Peer to) {
     Path back = tried.getOrDefault(from.id(), Map.of()).get(to.id());
     return back != null && back.largest() < mtu;
   }
 
-  /** An answer may be missing because of either direction; the other node knows which. */
+  /** Blames an unanswered probe on the direction in which packets did not arrive. */
   private Optional<NetworkFault> unanswered(Peer from, Peer to) {
     if (!hears(to, from)) {
       return Optional.of(closed(from, to, port));
@@ -155,7 +155,7 @@ record PathResults(
                 to.name(),
                 "many packets are lost or late",
                 "see whether the hosts or the network between them are overloaded"))
-        : Optional.empty(); // The other node names it.
+        : Optional.empty(); // Reported for the opposite direction.
   }
 
   private static NetworkFault closed(Peer from, Peer to, int port) {
@@ -172,8 +172,8 @@ record PathResults(
   }
 
   /**
-   * Network cards, above all those of VMware, compute wrong checksums inside of VXLAN. A host that
-   * stalls for two seconds during the probes looks the same.
+   * Network cards, above all VMware's, can compute wrong checksums inside VXLAN. A host that stalls
+   * for two seconds during the probes looks the same.
    */
   private NetworkFault checksums(Peer from, Peer to, String problem) {
     String device = devices.getOrDefault(from.id(), "");

@@ -21,7 +21,7 @@ import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
 
-/** Follows a connection from outside, through any node, to a service with a published port. */
+/** Traces a connection from outside, through any node, to a service's published port. */
 final class PortTrace {
   private static final Duration LIMIT = Duration.ofSeconds(10);
 
@@ -79,7 +79,7 @@ final class PortTrace {
     return known.node(id).map(Peer::name).orElse(id);
   }
 
-  /** Whether the kernel of each node sends connections to the nodes with ready tasks. */
+  /** Checks that each node's kernel forwards the port to the nodes with ready tasks. */
   private boolean isTakenByAll(TraceEnd.OfPort port, PublishScope scope, List<TaskEndpoint> ready) {
     Set<Integer> expected =
         ready.stream()

@@ -20,13 +20,13 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 
-/** The services whose labels keep a port of the routing mesh from all clients. */
+/** Finds services whose publish address labels close a routing mesh port to all clients. */
 final class PublishFaults {
   private static final Duration LIMIT = Duration.ofSeconds(10);
 
   private PublishFaults() {}
 
-  /** Asks the nodes which addresses they have; blocks. One that does not answer may have any. */
+  /** Queries the nodes' addresses; blocks. A node that does not answer is assumed to match. */
   static List<NetworkFault> of(
       List<ServiceEndpoint> services, List<Peer> nodes, AgentQuestions agents) {
     Map<PublishScope, Set<String>> names = new LinkedHashMap<>();

@@ -21,11 +21,11 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 
-/** The tasks that wait for their networks or run without them, as managers know it. */
+/** Finds tasks that wait for their networks or run without them, from the managers' state. */
 final class TaskFaults {
   private static final String NO_NODE = "-";
 
-  /** What some tasks have in common; its problem follows their names. */
+  /** A problem shared by several tasks, which are reported together. */
   private record Cause(String node, String problem, String remedy) {}
 
   private TaskFaults() {}
@@ -74,12 +74,12 @@ final class TaskFaults {
         : Optional.empty();
   }
 
-  /** Whether it runs without the addresses that it would get today. */
+  /** Whether the task runs without the network addresses that a new task would get. */
   private static boolean isOutside(SwarmView view, Task task) {
     if (task.state() != TaskState.RUNNING || !task.heldAddresses().isEmpty()) {
       return false;
     }
-    // The task's own spec counts: that of its service may be ahead of it, during an update.
+    // Use the task's own spec, because the service's may be newer during an update.
     SharedObjects shared = view.shared();
     EndpointSpec endpoint = task.endpoint();
     List<PortConfig> ports = endpoint == null ? null : endpoint.ports();

@@ -15,22 +15,18 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** Chooses the ways to tasks that each node tries, and names those on which packets were lost. */
+/** Chooses the tasks that each node probes, and reports the paths that lost packets. */
 final class TaskWays {
-  /** In a larger swarm, a node tries the nodes that follow it, so that each is tried by some. */
+  /** Beyond this, a node probes only the nodes after it, so that each is probed by some. */
   static final int MOST_PER_NODE = 256;
 
   private static final String MANUAL = "docs/reference/hosts.md";
 
   private TaskWays() {}
 
-  /**
-   * A way that has failed.
-   *
-   * @param port the published port, as in {@code 80/tcp}; empty for an overlay network
-   */
+  /** A failed path. The port is like {@code 80/tcp}, or empty for an overlay network. */
   record Broken(Peer from, Peer to, String port, NetworkFault fault) {
-    /** Whether a fault between the same hosts says why. */
+    /** Whether another fault between the same hosts explains this one. */
     boolean isExplainedBy(NetworkFault other) {
       Set<String> names = new HashSet<>(List.of(from.name(), to.name()));
       return names.contains(other.from()) && (other.to().isEmpty() || names.contains(other.to()));
@@ -38,9 +34,8 @@ final class TaskWays {
   }
 
   /**
-   * Returns what a node tries: the tasks of other nodes in its networks, and all behind the mesh.
-   *
-   * @param offered by each node, in the same order for all
+   * Returns a node's probe targets: other nodes' tasks in its networks, and all tasks behind the
+   * routing mesh. The map of each node's tasks must have the same order for all nodes.
    */
   static List<TaskEnd> of(String node, Map<String, List<TaskEnd>> offered) {
     Set<String> networks =
@@ -66,10 +61,10 @@ final class TaskWays {
   /**
    * Returns one fault for each pair of nodes and each network or port.
    *
-   * @param nodes those that have taken part to the end, by id
-   * @param lost by the node that has tried
-   * @param ended the tasks that have stopped meanwhile, by node
-   * @param networks their names by id
+   * @param nodes the nodes that completed the check, by ID
+   * @param lost the lost probes, by sending node
+   * @param ended the tasks that stopped during the check, by node
+   * @param networks the names of networks, by ID
    */
   static List<Broken> broken(
       Map<String, Peer> nodes,

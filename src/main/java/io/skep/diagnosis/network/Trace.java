@@ -3,16 +3,16 @@ package io.skep.diagnosis.network;
 import java.util.ArrayList;
 import java.util.List;
 
-/** What a connection meets on its way, up to the first thing that stops it. Not thread-safe. */
+/** Collects the steps of a traced connection, up to the first failure. Not thread-safe. */
 final class Trace {
   private final List<TraceStep> steps = new ArrayList<>();
 
-  /** Adds something that is as it should be; returns true. */
+  /** Adds a successful step; returns true. */
   boolean passes(String node, String text) {
     return steps.add(new TraceStep(node, text, true));
   }
 
-  /** Adds what stops the connection; returns false. */
+  /** Adds a failed step; returns false. */
   boolean stops(String node, String text) {
     steps.add(new TraceStep(node, text, false));
     return false;

@@ -3,19 +3,14 @@ package io.skep.diagnosis.network;
 import io.skep.model.ServiceId;
 import io.skep.model.TaskId;
 
-/** Where a connection begins or ends. */
+/** The source or destination of a traced connection. */
 public sealed interface TraceEnd {
   /** A client outside of the swarm. */
   record Outside() implements TraceEnd {}
 
-  /** A task. */
   record OfTask(TaskId id) implements TraceEnd {}
 
-  /**
-   * A container without a task.
-   *
-   * @param endpoint the id of its {@link io.skep.protocol.NetworkUpdate.TaskEndpoint}
-   */
+  /** A standalone container, by the ID of its network endpoint. */
   record OfContainer(String endpoint) implements TraceEnd {}
 
   /** Any ready task of a service. */

@@ -1,9 +1,9 @@
 package io.skep.diagnosis.network;
 
 /**
- * A step on the way of a connection.
+ * One step of a traced connection.
  *
- * @param node the name of the node that was asked; empty if the managers know it
- * @param text what is there, or why the connection ends here
+ * @param node the name of the node that was queried; empty if the managers' state was used
+ * @param text what was found, or why the connection fails here
  */
 public record TraceStep(String node, String text, boolean works) {}

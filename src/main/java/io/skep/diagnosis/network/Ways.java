@@ -6,14 +6,10 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 
-/**
- * The last step of a trace: whether packets really pass between its nodes.
- *
- * @param others the names of the nodes at the other end
- */
+/** The last step of a trace: probes between a node and the other nodes, given by name. */
 record Ways(Peer node, Set<String> others, CompletableFuture<NetworkCheck.Result> later) {
 
-  /** Begins to send probes between a node and others, if there are any. */
+  /** Starts the probes, unless there are no other nodes. */
   static Ways check(NetworkCheck check, Peer node, Set<String> others) {
     return new Ways(
         node,

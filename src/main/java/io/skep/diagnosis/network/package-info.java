@@ -1,4 +1,4 @@
-/** Finds what keeps containers of different nodes apart; for the leader. */
+/** Diagnoses why containers on different nodes cannot reach each other; runs on the leader. */
 @NullMarked
 package io.skep.diagnosis.network;
 

@@ -14,21 +14,15 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How the nodes meet the placement constraints of a spec.
+ * How many nodes meet the placement constraints of a spec.
  *
  * @param available how many nodes are ready and active
- * @param fitting how many of those meet all constraints
+ * @param fitting how many available nodes meet all constraints
  */
 public record ConstraintMatches(int available, int fitting, List<Match> constraints) {
-  /**
-   * One constraint, as it was written.
-   *
-   * @param nodes how many available nodes meet it
-   * @param unavailable how many others do
-   */
+  /** A constraint as written, and how many available and unavailable nodes meet it. */
   public record Match(String constraint, int nodes, int unavailable) {}
 
-  /** Counts the nodes. */
   public static ConstraintMatches of(SwarmView view, @Nullable TaskSpec spec) {
     List<ConstrainedNode> available = new ArrayList<>();
     List<ConstrainedNode> others = new ArrayList<>();

@@ -18,11 +18,12 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * What has happened to the data of a service, and keeps it from being healthy until somebody mends
- * or accepts it.
+ * A problem with a service's local volume, such as lost data or a second writer. The service stays
+ * unhealthy until somebody repairs or accepts it.
  *
- * @param code that of the service's verdict
- * @param next the commands that mend or accept it; the one that keeps most data comes last
+ * @param code the code for the service's health verdict
+ * @param user the service's slot that uses the volume
+ * @param next the commands that repair or accept it; the one that keeps most data comes last
  */
 public record DataFault(
     String code, VolumeRecord volume, SlotUse user, String reason, List<String> next) {
@@ -32,7 +33,7 @@ public record DataFault(
 
   private static final List<String> WORST_FIRST = List.of(MISSING, SECOND_WRITER, LEFT);
 
-  /** Returns the faults of a service, the worst first; those of slots without a task come last. */
+  /** Returns a service's faults, worst first; those of slots without a task come last. */
   public static List<DataFault> of(SwarmView view, String service) {
     LocalData data = new LocalData(view);
     return data.of(service).stream()
@@ -49,7 +50,7 @@ public record DataFault(
         .toList();
   }
 
-  /** Returns the worst fault that a volume means for one of its users. */
+  /** Returns the worst fault of a volume for one slot that uses it. */
   public static Optional<DataFault> of(LocalData data, VolumeRecord record, SlotUse user) {
     List<String> writers = record.content().secondWriters();
     if (!record.state().isLost() && writers.isEmpty() && user.loss() == SlotUse.Loss.NONE) {
@@ -105,7 +106,7 @@ public record DataFault(
             Stream.concat(Stream.of(accept), goBack(data, user)).toList()));
   }
 
-  /** Returns a second writer that is no task of the service; else the last one. */
+  /** Returns a second writer that is not a task of the service; else the last writer. */
   private static String stranger(VolumeRecord record, SlotUse user) {
     List<String> writers = record.content().secondWriters();
     return writers.stream()
@@ -159,7 +160,7 @@ public record DataFault(
                 "skep data return " + user.slotName() + "  # goes back to an older copy" + note);
   }
 
-  /** Returns the command for a slot whose data are lost: a restore if it has a backup. */
+  /** Returns the command for a slot that lost its data: a restore if there is a backup. */
   public static String afterLoss(LocalData data, String service, String slot) {
     if (new VolumeBackups(data).hasBackup(service)) {
       return "skep data restore "

@@ -2,7 +2,10 @@ package io.skep.diagnosis.verdict;
 
 import java.time.Instant;
 
-/** The time of a verdict. Remembers the first later moment that the verdict depends on. */
+/**
+ * The clock of a health evaluation. Remembers the earliest future deadline that was tested, because
+ * the result may change at that time.
+ */
 final class Deadlines {
   private final Instant now;
   private Instant next = Instant.MAX;

@@ -19,25 +19,25 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The latest failures of a slot's present spec that followed each other closely.
+ * The latest run of closely spaced failures of a slot's current spec, as in a crash loop.
  *
- * <p>They are taken from the slot's restarts as well as from its ended tasks: the former begin anew
- * with each revision, even a scaling, and of the latter the swarm may keep none.
+ * <p>Uses both the slot's restart history and its ended tasks, because the history is reset by each
+ * revision, even a scaling, and the swarm may retain no ended tasks.
  *
- * @param count how many there were; at least one
- * @param isWhole false if there may have been more, which the view has forgotten
+ * @param count the number of failures; at least one
+ * @param isWhole false if there may have been earlier ones that the view no longer has
  * @param proof how long a task must run to end the series
- * @param last the last task that failed; null if the view does not have it any more
+ * @param last the last task that failed; null if the view no longer has it
  */
 record FailureSeries(
     int count, boolean isWhole, Instant latest, Duration proof, SlotHistory.@Nullable Entry last) {
-  /** Failures that are further apart, without the restart delay, are not of one series. */
+  /** Failures further apart than this, not counting the restart delay, start a new series. */
   private static final Duration LONGEST_GAP = Duration.ofMinutes(30);
 
   private static final Duration SHORTEST_PROOF = Duration.ofMinutes(1);
   private static final Duration LONGEST_PROOF_AFTER_ONE = Duration.ofMinutes(10);
 
-  /** How many of the last gaps decide on the proof, as few loops are regular. */
+  /** How many recent gaps determine {@link #proof}, because few crash loops are regular. */
   private static final int GAPS = 5;
 
   static Optional<FailureSeries> of(SwarmView view, Service service, SlotHistory slot) {
@@ -90,7 +90,10 @@ record FailureSeries(
             last));
   }
 
-  /** A task that failed early may be the first of a loop, so the next has to outlive it. */
+  /**
+   * Returns how long the next task must run after a single failure. An early failure may start a
+   * crash loop, so the next task has to outlive the failed one.
+   */
   private static Duration afterOne(Service service, SlotHistory.@Nullable Entry last, Instant end) {
     Instant begun =
         last == null
@@ -105,7 +108,7 @@ record FailureSeries(
                 LONGEST_PROOF_AFTER_ONE));
   }
 
-  /** Whether this task of the slot, or one before it, has run long enough since. */
+  /** Whether the current task, or one before it, ran long enough after the last failure. */
   boolean isOver(Task current, Deadlines time) {
     Instant since = current.runningAt();
     Duration delay = RestartPolicy.of(current.spec()).delayOrDefault();

@@ -13,25 +13,23 @@ import java.util.SortedMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How a service, a node or a stack is doing.
+ * The health of a service, node or stack.
  *
- * @param code the kind of reason, for programs
- * @param task the task that tells most about it; null if none does
+ * @param code the kind of reason, machine-readable
+ * @param task the task that best shows the problem; null if none does
  */
 public record HealthVerdict(State state, String code, String reason, @Nullable TaskId task) {
-  /** The code of a service that a user has stopped, and of a stack in which only such could run. */
+  /** The code of a service that a user stopped, and of an idle stack with such a service. */
   public static final String STOPPED = "stopped";
 
-  /** The states, the worst first. */
+  /** Ordered from worst to best. */
   public enum State {
-    /** It does not do its work. */
     FAILING,
-    /** It works in part, or has just had a fault. */
+    /** Works in part, or has just had a fault. */
     DEGRADED,
-    /** It is on its way to what was asked for. */
+    /** Converging to the desired state. */
     CHANGING,
     HEALTHY,
-    /** It has nothing to do. */
     IDLE;
 
     @Override
@@ -44,7 +42,6 @@ public record HealthVerdict(State state, String code, String reason, @Nullable T
     this(state, code, reason, null);
   }
 
-  /** Whether somebody should look at it. */
   public boolean isTroubled() {
     return state == State.FAILING || state == State.DEGRADED;
   }
@@ -63,7 +60,7 @@ public record HealthVerdict(State state, String code, String reason, @Nullable T
         : this;
   }
 
-  /** Returns the verdict of a stack: that of its worst service. There must be one, by name. */
+  /** Returns a stack's verdict, that of its worst service. The map must not be empty. */
   public static HealthVerdict ofStack(SortedMap<String, HealthVerdict> services) {
     Map.Entry<String, HealthVerdict> worst =
         Collections.min(services.entrySet(), Comparator.comparing(each -> each.getValue().state()));
@@ -91,7 +88,7 @@ public record HealthVerdict(State state, String code, String reason, @Nullable T
         verdict.task());
   }
 
-  /** Returns the verdict of a node on which so many tasks have not ended. */
+  /** Returns the verdict of a node, given the number of its tasks that have not ended. */
   public static HealthVerdict ofNode(Node node, long tasks) {
     String message = node.statusMessage().orElse("");
 

@@ -14,12 +14,13 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One run of a job, as far as a view has its tasks.
+ * One run of a job, derived from the tasks that a view still has.
  *
  * @param ended null while one of its tasks may still run
  * @param state running, completed, failed, or replaced if a newer run has stopped it
- * @param failed how many of its tasks have failed, including those that were tried again
- * @param error of the last of them, or else why the run has failed; null if nothing has
+ * @param failed how many of its tasks have failed, including those that were retried
+ * @param wanted how many tasks should complete
+ * @param error the last failed task's error, or else why the run failed; null if nothing did
  */
 public record JobRun(
     long revision,
@@ -32,7 +33,7 @@ public record JobRun(
     long wanted,
     @Nullable String error,
     List<TaskId> tasks) {
-  /** Returns the present run of a job, which the view must have. */
+  /** Returns the current run of a job, which must be in the view. */
   public static JobRun of(SwarmView view, ServiceId id, Instant now) {
     Service job = view.service(id).orElseThrow().value();
     ServiceHealth health = ServiceHealth.ofTasks(view, id, now);
@@ -74,7 +75,7 @@ public record JobRun(
     return one.isBefore(other) ? one : other;
   }
 
-  /** Returns the run as it is once the next one has begun at this time. */
+  /** Marks the run as replaced by a run that began at this time, unless it has ended. */
   public JobRun followedAt(Instant time) {
     return ended != null
         ? this

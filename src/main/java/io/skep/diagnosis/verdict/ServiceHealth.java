@@ -9,16 +9,16 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The verdict of a service, with its numbers. This is the one rule behind the command line, the
- * metrics and the dashboard.
+ * The health verdict and task counts of a service, as shown by the command line, the metrics and
+ * the dashboard.
  *
- * @param running how many slots have a task that runs
+ * @param running how many slots have a running task
  * @param desired how many should; for a job, how many tasks should complete
  * @param until when the verdict may change without an event; {@link Instant#MAX} if never
  */
 public record ServiceHealth(
     HealthVerdict verdict, long running, long desired, long completed, Instant until) {
-  /** Judges a service, which the view must have. */
+  /** Evaluates a service, which must be in the view. */
   public static ServiceHealth of(SwarmView view, ServiceId id, Instant now) {
     ServiceHealth tasks = ofTasks(view, id, now);
     List<DataFault> faults = DataFault.of(view, view.service(id).orElseThrow().value().name());
@@ -39,12 +39,12 @@ public record ServiceHealth(
         verdict, tasks.running(), tasks.desired(), tasks.completed(), tasks.until());
   }
 
-  /** Judges a service by its tasks alone, whatever has happened to its data before. */
+  /** Evaluates a service by its tasks alone, ignoring faults of its volume data. */
   public static ServiceHealth ofTasks(SwarmView view, ServiceId id, Instant now) {
     return new ServiceJudge(view, id, now).judge();
   }
 
-  /** Returns the fault of a slot; empty if it has none, or if this is not its present task. */
+  /** Returns the fault of the slot whose current task this is; else empty. */
   public static Optional<HealthVerdict> faultOfSlot(
       SwarmView view, ServiceId id, TaskId task, Instant now) {
     return new ServiceJudge(view, id, now).faultOfSlot(task);

@@ -35,9 +35,9 @@ import java.util.Set;
 import java.util.function.Function;
 import java.util.function.Predicate;
 
-/** Makes the verdict of a service from those of its slots, and from its update. */
+/** Derives a service's health verdict from those of its slots and from its update status. */
 final class ServiceJudge {
-  /** How long a service counts as degraded after a failed update was taken back. */
+  /** How long a service counts as degraded after a failed update was rolled back. */
   private static final Duration ROLLBACK_NOTICE = Duration.ofHours(1);
 
   private final SwarmView view;
@@ -89,6 +89,7 @@ final class ServiceJudge {
     return new ServiceHealth(verdict, running, desired, completed, time.next());
   }
 
+  /** For a service without tasks to run: stopped, not yet due, or rolled back. */
   private HealthVerdict ofResting() {
     if (service.isStopped()) {
       return UnstoppedTasks.of(view, id)
@@ -114,7 +115,7 @@ final class ServiceJudge {
         .flatMap(slot -> fault(List.of(verdicts.judge(slot)), 1));
   }
 
-  /** Canaries would hide the faults of the old tasks; the update's message speaks for them. */
+  /** Excludes a job's earlier runs, and canaries, which would hide the old tasks' faults. */
   private boolean isJudged(Task task) {
     return job ? task.revision() == service.revision() : !service.isCanary(task.revision());
   }
@@ -199,7 +200,7 @@ final class ServiceJudge {
             });
   }
 
-  /** Says what a task waits for. A wait is no fault until the task counts as stuck. */
+  /** Adds what a task waits for. Waiting is not a fault until the task counts as stuck. */
   private HealthVerdict withWait(HealthVerdict verdict, List<Judged> judged) {
     return judged.stream()
         .filter(
@@ -250,7 +251,7 @@ final class ServiceJudge {
       List<SlotHistory> slots, List<Judged> judged, long running, long desired) {
     String tasks = running + " of " + desired + (desired == 1 ? " task runs" : " tasks run");
     UpdateStatus update = service.updateStatus();
-    // A planned exit pauses an update too, which is no fault once all tasks are up to date.
+    // An expected exit pauses an update too, which is no fault once all tasks are up to date.
     boolean isDone =
         service.hasPaused()
             && !judged.isEmpty()
@@ -297,7 +298,7 @@ final class ServiceJudge {
         : new HealthVerdict(State.IDLE, first.phase().code(), first.reason().get(), first.task());
   }
 
-  /** Docker's message names only the ID of the task that has failed, or not even that. */
+  /** Adds the failed task's error, because Docker's message has at most the task's ID. */
   private HealthVerdict ofFailedUpdate(
       String code, UpdateStatus update, String message, String tasks) {
     Instant start = Objects.requireNonNullElse(update.startedAt(), Instant.MAX);
@@ -323,7 +324,7 @@ final class ServiceJudge {
         State.DEGRADED, code, message + cause + "; " + tasks, failed.orElse(null));
   }
 
-  /** A rollback that a user asked for keeps the spec that it left as the previous one. */
+  /** Whether the rollback was automatic; a manual one leaves a previous spec behind. */
   private boolean hasFallenBack(UpdateStatus update) {
     return service.previousSpec() == null
         && (UpdateState.ROLLBACK_STARTED.is(update.state())
@@ -349,7 +350,7 @@ final class ServiceJudge {
         : new HealthVerdict(State.IDLE, "job-completed", tasks);
   }
 
-  /** A scheduled job that fails each time must not look well while it runs. */
+  /** Finds a failure in the previous run, so that a failing job is degraded as it reruns. */
   private Optional<SlotHistory.Entry> failureOfLastRun() {
     return SlotHistory.of(view, id, task -> task.revision() == service.revision() - 1).stream()
         .map(slot -> slot.tasks().getLast())

@@ -25,15 +25,15 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Supplier;
 
-/** Judges the slots of one service. */
+/** Evaluates the health of each slot of one service. */
 final class SlotVerdicts {
-  /** How long a task may take from when it is due until it runs. */
+  /** A task that does not run this long after it was due counts as stuck. */
   static final Duration PATIENCE = Duration.ofMinutes(5);
 
   /** A run of a periodic service that lasts longer than this counts as running. */
   private static final Duration SHORT_RUN = Duration.ofMinutes(1);
 
-  /** What a slot is doing, the most telling first. */
+  /** What a slot is doing, the most serious first. */
   enum Phase {
     CRASH_LOOP,
     CANNOT_START,
@@ -48,7 +48,7 @@ final class SlotVerdicts {
     PERIODIC,
     COMPLETED;
 
-    /** Whether it will not mend by itself. */
+    /** Whether the slot will not recover without intervention. */
     boolean isBroken() {
       return compareTo(STUCK) <= 0;
     }
@@ -67,11 +67,11 @@ final class SlotVerdicts {
   }
 
   /**
-   * The verdict of a slot.
+   * The result for one slot.
    *
-   * @param runs whether one of its tasks runs at this instant
-   * @param serves whether one does so that is not part of a series of failures
-   * @param reason computed only for the slot that speaks for the service
+   * @param runs whether one of its tasks is running
+   * @param serves whether one is running that is not part of a series of failures
+   * @param reason lazy, because only the reason of the service's worst slot is needed
    */
   record Judged(Phase phase, TaskId task, boolean runs, boolean serves, Supplier<String> reason) {}
 
@@ -193,7 +193,7 @@ final class SlotVerdicts {
         .orElse("");
   }
 
-  /** Returns the slot's last ended task, if that was a periodic run of the present spec. */
+  /** Returns the slot's last ended task, if that was a periodic run of the current spec. */
   private static Optional<SlotHistory.Entry> periodicRun(SlotHistory slot) {
     return slot.tasks().reversed().stream()
         .filter(each -> each.task().state().isTerminal())
@@ -246,7 +246,7 @@ final class SlotVerdicts {
             + ConstraintMatches.of(view, task.spec()).unmet().orElse(error);
   }
 
-  /** Names the slot's last node if that would suit it, but takes no tasks. */
+  /** Describes the slot's last node if that meets the constraints but is unavailable. */
   private Optional<String> lostNode(SlotHistory slot) {
     Placement placement = slot.current().task().spec().placement();
     return slot.lastNode()
@@ -266,7 +266,6 @@ final class SlotVerdicts {
                     .map(state -> hostname(id) + " " + state + ", and "));
   }
 
-  /** Says how a task has ended. */
   static String ending(Task task) {
     String error = task.status().explainedError();
     if (error != null && !error.isEmpty()) {

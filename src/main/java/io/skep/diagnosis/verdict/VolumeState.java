@@ -3,21 +3,19 @@ package io.skep.diagnosis.verdict;
 import io.skep.entity.volume.Volume;
 import java.util.Locale;
 
-/** The state of a cluster volume in one word. */
+/** The state of a cluster (CSI) volume, as shown to users. */
 public enum VolumeState {
   /** Its driver has not created it yet. */
   CREATING,
-  /** It is attached to no node. */
   UNUSED,
   ATTACHED,
-  /** No driver is called for it, since the swarm was restored. */
+  /** Its driver is not called, because the swarm was restored. */
   SUSPENDED,
-  /** Its driver is to destroy its data. */
+  /** Waiting for its driver to destroy the data. */
   DELETING,
   /** It was removed by force, and is still attached. */
   REMOVED;
 
-  /** Returns that of a volume. */
   public static VolumeState of(Volume volume) {
     if (!volume.listed()) {
       return REMOVED;

@@ -14,17 +14,13 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** What an operator should know of the cluster volumes. */
+/** Describes the problems of cluster volumes for operators. */
 public final class VolumeTroubles {
-  /** How many sentences of each sort are given. */
   private static final int MOST = 10;
 
   private VolumeTroubles() {}
 
-  /**
-   * Returns sentences about the problems of the shown volumes, and about managers without their
-   * drivers.
-   */
+  /** Describes the visible volumes' problems, and the managers missing their drivers. */
   public static List<String> of(SwarmView view, Predicate<Volume> shown) {
     List<String> problems = new ArrayList<>();
     Set<String> drivers = new TreeSet<>();

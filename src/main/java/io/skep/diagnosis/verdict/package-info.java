@@ -1,4 +1,4 @@
-/** Decides whether services, nodes and stacks are healthy, from a view and a time; pure. */
+/** Pure functions that decide whether services, nodes and stacks are healthy. */
 @NullMarked
 package io.skep.diagnosis.verdict;
 

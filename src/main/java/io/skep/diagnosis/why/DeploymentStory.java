@@ -14,7 +14,7 @@ import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** Adds to the events of a deployment why it has failed, or what it waits for now. */
+/** Adds to a {@code skep why} answer why a deployment failed or what it waits for. */
 record DeploymentStory(Inquiry inquiry) {
   private static final int MOST_NAMED = 8;
 

@@ -20,10 +20,10 @@ import java.util.Optional;
 import java.util.function.Predicate;
 
 /**
- * What helps against the error of a task.
+ * The remedies that {@code skep why} suggests for a task's error.
  *
- * @param fixes none if the error does not tell
- * @param avoids whether a task with another spec would not fail in the same way
+ * @param fixes the commands to run; empty if the error does not suggest any
+ * @param avoids whether a task with another spec would avoid the same failure
  */
 record FailureRemedies(List<String> fixes, Predicate<TaskSpec> avoids) {
   private static final String NO_PATH = "bind source path does not exist: ";
@@ -32,7 +32,7 @@ record FailureRemedies(List<String> fixes, Predicate<TaskSpec> avoids) {
     String error = Objects.requireNonNullElse(task.status().err(), "");
     Ending ending = task.status().ending();
     if (PinnedImage.in(task.spec()).isPresent() && error.contains("no node has the image")) {
-      // No registry has it, and earlier builds were on the same hosts.
+      // Rebuild, because no registry has the image, and earlier builds were on the same hosts.
       String stack = service.spec().label(StackSpec.NAMESPACE).orElse("STACK");
       return new FailureRemedies(
           List.of(
@@ -107,9 +107,7 @@ record FailureRemedies(List<String> fixes, Predicate<TaskSpec> avoids) {
     };
   }
 
-  /**
-   * Returns a command that tells more. It names the service, as a crash loop soon forgets a task.
-   */
+  /** Returns a command to learn more. It names the service, as a crash loop replaces tasks. */
   static String look(SwarmView view, Task task) {
     if (!hasRun(task)) {
       return "docker service inspect --pretty " + task.serviceName();
@@ -124,7 +122,7 @@ record FailureRemedies(List<String> fixes, Predicate<TaskSpec> avoids) {
         : "skep output " + task.serviceName();
   }
 
-  /** Whether its program has started, and so may have written something. */
+  /** Whether the task's program has started, and so may have written logs. */
   static boolean hasRun(Task task) {
     ContainerStatus container = task.status().containerStatus();
     return task.runningAt() != null

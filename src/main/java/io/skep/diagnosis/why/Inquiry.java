@@ -26,9 +26,10 @@ import java.util.function.LongFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What one client's question is answered from.
+ * The data from which one client's {@code skep why} request is answered.
  *
- * @param past returns the whole view before the event with an index
+ * @param past returns the unfiltered view before the event at an index
+ * @param sight what the client is allowed to see
  */
 public record Inquiry(
     SwarmView view,
@@ -38,7 +39,7 @@ public record Inquiry(
     EventSight sight,
     Masking masking,
     Limits limits) {
-  /** Returns the views before the events of a chain, as the client may see them. */
+  /** Returns the views before the events of a cause chain, as the client may see them. */
   public LongFunction<SwarmView> before(List<LoggedEvent> chain) {
     return index -> {
       SwarmView whole = past.apply(index);
@@ -50,7 +51,7 @@ public record Inquiry(
     };
   }
 
-  /** Returns what the client may see of a chain; nothing if it may not see its subject. */
+  /** Returns the visible events of a cause chain; none if the first one is hidden. */
   public List<LoggedEvent> visible(List<LoggedEvent> chain) {
     return chain.isEmpty() || !sight.sees(chain.getFirst()) ? List.of() : sight.only(chain);
   }

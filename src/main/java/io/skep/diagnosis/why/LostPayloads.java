@@ -16,15 +16,12 @@ import org.jspecify.annotations.Nullable;
 final class LostPayloads {
   private LostPayloads() {}
 
-  /** A secret or config as a task uses it. */
+  /** A task's reference to a secret or config. */
   private record Use(String kind, @Nullable String id, String name, @Nullable FileTarget file) {}
 
   /**
-   * Returns the commands that replace what a task lacked; none if its service has done so already,
-   * and empty if the task failed for another reason.
-   *
-   * @param error as the agent has reported it
-   * @param present what the service gives to new tasks
+   * Returns the commands that replace the missing secret or config; an empty list if the service no
+   * longer uses it, and empty if the task failed for another reason.
    */
   static Optional<List<String>> advice(
       String error, TaskSpec failed, String service, @Nullable TaskSpec present) {

@@ -18,13 +18,11 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** What brings a node back to work. */
+/** The commands that {@code skep why} suggests to bring a node back into service. */
 final class NodeRemedies {
   private NodeRemedies() {}
 
-  /**
-   * Returns the commands for the first of these nodes that takes no tasks, if the client sees it.
-   */
+  /** Returns the commands for the first visible node that does not accept tasks. */
   static Optional<List<String>> ofFirst(Inquiry inquiry, Stream<NodeId> nodes) {
     return nodes
         .flatMap(
@@ -96,7 +94,7 @@ final class NodeRemedies {
         + " joins as a new node";
   }
 
-  /** Whether no node of the swarm is on the host that has these data. */
+  /** Whether the host with a slot's local volumes is no longer in the swarm. */
   static boolean hasLeft(SwarmView view, SlotData.Home home) {
     return view.nodes().entrySet().stream()
         .filter(each -> !isGone(each.getValue().value()))
@@ -108,7 +106,7 @@ final class NodeRemedies {
                         each.getValue().value().status().address()));
   }
 
-  /** Whether its host is in the swarm as another node, which then is the home of its slots. */
+  /** Whether the down node's host has joined as a new node, which inherits its volumes. */
   private static boolean hasRejoined(SwarmView view, Node old) {
     return old.isDown()
         && view.nodes().values().stream()
@@ -118,7 +116,7 @@ final class NodeRemedies {
             .anyMatch(node -> DisplayNames.hostname(node).equals(DisplayNames.hostname(old)));
   }
 
-  /** Whether starting its daemon would not bring it back. */
+  /** Whether the node is out of the swarm, so that starting its daemon would not help. */
   private static boolean isGone(Node node) {
     String message = node.status().message();
     return NodeStatus.LEFT.equals(message) || NodeStatus.LEFT_BY_RESTORE.equals(message);

@@ -37,9 +37,9 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** What to do about a service, which the client may read. */
+/** The commands that {@code skep why} suggests for a service that the client may read. */
 record ServiceRemedies(Inquiry inquiry, ServiceId id) {
-  /** Returns the commands for a verdict of the service or of a slot; none if all is well. */
+  /** Returns the commands for a service's or slot's verdict; none if it is healthy. */
   List<String> of(HealthVerdict verdict) {
     String name = service().name();
     if (verdict.isStopped()) {
@@ -100,7 +100,7 @@ record ServiceRemedies(Inquiry inquiry, ServiceId id) {
     };
   }
 
-  /** Returns the commands for a task with an error or a wait, which may be a thing of the past. */
+  /** Returns the commands for a task that failed or waits, even if it has been replaced. */
   List<String> ofTask(TaskId taskId, Task task) {
     boolean isPresent =
         task.isRunnable()
@@ -150,7 +150,7 @@ record ServiceRemedies(Inquiry inquiry, ServiceId id) {
                     service().hasPaused()));
   }
 
-  /** The task waits for the node with its data. The remedies that keep them come last. */
+  /** For a task that waits for its data's node. Remedies that keep the data come last. */
   private List<String> ofAbsentHome(Task task, Optional<NodeId> last) {
     List<String> next = new ArrayList<>();
     Optional<SlotData.Home> home = new LocalData(inquiry.view()).awaitedHome(task);
@@ -193,7 +193,7 @@ record ServiceRemedies(Inquiry inquiry, ServiceId id) {
                         + "; repair the disk or mount that the process waits for, or reboot"));
   }
 
-  /** A drain is wanted, and a node is not to blame for a program that has failed. */
+  /** Node remedies, except for a node drained or paused on purpose, or a failed program. */
   private Optional<List<String>> ofNode(Task task) {
     return NodeRemedies.ofFirst(
         inquiry,
@@ -233,7 +233,7 @@ record ServiceRemedies(Inquiry inquiry, ServiceId id) {
                     !service().hasSettled()));
   }
 
-  /** No node that is ready and active meets the constraints. */
+  /** For a spec whose constraints no ready and active node meets. */
   private List<String> withoutNode(@Nullable TaskSpec spec, Optional<NodeId> last) {
     return ofSuitableNode(spec, last)
         .orElseGet(
@@ -249,7 +249,7 @@ record ServiceRemedies(Inquiry inquiry, ServiceId id) {
   }
 
   private Optional<List<String>> ofSuitableNode(@Nullable TaskSpec spec, Optional<NodeId> last) {
-    // While other nodes meet the constraints, only its last node or a sick one is a likely cause.
+    // If available nodes meet the constraints, suspect only the last node or an unhealthy one.
     boolean isAnyWelcome = ConstraintMatches.of(inquiry.view(), spec).fitting() == 0;
     Stream<NodeId> nodes =
         Stream.concat(
@@ -283,7 +283,7 @@ record ServiceRemedies(Inquiry inquiry, ServiceId id) {
             .formatted(ShellWords.quoted(label));
   }
 
-  /** A rollback is the surest way out of an update that is not through; later, it is a guess. */
+  /** Puts a rollback last, as the surest fix, during an update; otherwise first, as a guess. */
   private List<String> afterFailure(Task task, boolean mayRollBack) {
     FailureRemedies remedies = FailureRemedies.of(inquiry.view(), task, service());
     List<String> next = new ArrayList<>(remedies.fixes());
@@ -306,7 +306,7 @@ record ServiceRemedies(Inquiry inquiry, ServiceId id) {
     return ConstraintMatches.of(inquiry.view(), spec).fitting() > 0;
   }
 
-  /** Whether a revision that no rollout has tried was failing when it was replaced. */
+  /** Whether a revision without a rollout outcome was failing when it was replaced. */
   private boolean wasFailing(Revision revision) {
     return inquiry
         .revisions(id)
@@ -328,8 +328,8 @@ record ServiceRemedies(Inquiry inquiry, ServiceId id) {
   }
 
   /**
-   * Returns a rollback to a revision that can run and avoids the fault. A job gets none, as it
-   * would run its old version again, which an old migration must not.
+   * Returns a rollback to a revision that can run and avoids the fault. A one-off job gets none,
+   * because that would rerun its old version, such as an old migration.
    */
   private Optional<String> rollback(Predicate<TaskSpec> avoids) {
     ServiceSpec spec = service().spec();

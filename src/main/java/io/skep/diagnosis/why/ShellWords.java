@@ -5,7 +5,7 @@ import io.skep.model.NodeId;
 import io.skep.model.display.PlainText;
 import io.skep.state.SwarmView;
 
-/** Makes the texts of users and nodes safe in a command that somebody will paste. */
+/** Makes text from users and nodes safe in a shell command that somebody will paste. */
 final class ShellWords {
   private ShellWords() {}
 
@@ -15,7 +15,7 @@ final class ShellWords {
         : "'" + PlainText.line(word).replace("'", "'\\''") + "'";
   }
 
-  /** Returns the hostname of a node, or its ID if commands could take that for something else. */
+  /** Returns a node's hostname, or its ID if the name is unsafe or also names a service. */
   static String node(SwarmView view, NodeId id) {
     String name = new DisplayNames(view).node(id);
     return name.matches("\\w[\\w.-]*") && view.serviceNamed(name).isEmpty() ? name : id.value();

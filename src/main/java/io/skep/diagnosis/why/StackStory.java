@@ -19,7 +19,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 
-/** Tells a stack by the worst of its services that the client may read. */
+/** Answers {@code skep why} for a stack, by the worst of its readable services. */
 public final class StackStory {
   private static final int MOST_OTHERS = 5;
 
@@ -41,10 +41,8 @@ public final class StackStory {
   }
 
   /**
-   * Returns the story; empty if there is no such stack, or if the other object is the better
-   * answer.
-   *
-   * @param other what else was found under this name
+   * Returns empty if there is no such stack, or if {@code other}, another object found under the
+   * same name, is the better answer.
    */
   public static Optional<Story> of(Inquiry inquiry, String name, Optional<NamedObject> other) {
     StackStory stack = new StackStory(inquiry, name);
@@ -53,7 +51,10 @@ public final class StackStory {
         : stack.tell(other.flatMap(stack::failure).orElse(""));
   }
 
-  /** The last deployment speaks for its stack until something else has happened. */
+  /**
+   * Whether the other object is the better answer. A deployment that has ended is, unless a service
+   * has been changed, stopped or become unhealthy since.
+   */
   private boolean yieldsTo(NamedObject other) {
     if (other.isRemoved() || !other.name().equals(name)) {
       return false;

@@ -23,13 +23,9 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 
-/** Joins the history of an object with its verdict and its remedies. Reads from disk. */
+/** Builds the answers of {@code skep why}: history, health and remedies. Reads from disk. */
 public record Stories(Inquiry inquiry) {
-  /**
-   * Tells an object.
-   *
-   * @param chain the visible part of {@link CauseChain#chain}; not empty
-   */
+  /** Diagnoses an object, given the visible, non-empty part of {@link CauseChain#chain}. */
   public Story of(NamedObject object, List<LoggedEvent> chain) {
     String id = object.id();
     return switch (object.kind()) {
@@ -41,7 +37,7 @@ public record Stories(Inquiry inquiry) {
     };
   }
 
-  /** Tells the first event of a chain. */
+  /** Diagnoses the first event of a cause chain. */
   public Story ofEvent(List<LoggedEvent> chain) {
     CauseReport causes =
         CauseReport.of(inquiry.view(), chain, inquiry.before(chain), inquiry.masking());
@@ -67,7 +63,7 @@ public record Stories(Inquiry inquiry) {
         List.of());
   }
 
-  /** The present task of a crash loop has no error yet, so its slot speaks for it. */
+  /** Uses the slot's fault, because the current task of a crash loop has no error yet. */
   private Story ofTask(Story story, TaskId id, Task task) {
     ServiceRemedies remedies = new ServiceRemedies(inquiry, task.serviceId());
     String own = story.report().reason();
@@ -92,7 +88,7 @@ public record Stories(Inquiry inquiry) {
       return withDetails(causes, chain, Optional.empty());
     }
     HealthVerdict verdict = inquiry.verdict(id);
-    // These verdicts only count tasks, while the report also names one that is missing.
+    // Keep the report's reason: it names a missing task, while these verdicts only count.
     boolean onlyCounts = Set.of("running", "starting").contains(verdict.code());
     Story story =
         withDetails(

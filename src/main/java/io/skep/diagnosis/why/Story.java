@@ -9,9 +9,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * An answer of {@code skep why}.
  *
- * @param chain the events behind it that the client may see; not empty
- * @param health null for an object that is removed, or of a kind that is not judged
- * @param next commands with their comments; what only tells more comes first, the remedy last
+ * @param chain the causing events that the client may see; not empty
+ * @param health null for a removed object, or for a kind without a health verdict
+ * @param next suggested commands with comments; diagnostic ones first, the remedy last
  */
 public record Story(
     CauseReport report,

@@ -7,11 +7,10 @@ import io.skep.model.VolumeId;
 import io.skep.orchestrator.volume.VolumeWaits;
 import java.util.List;
 
-/** What to do about a cluster volume. It never advises what could give a volume two writers. */
+/** Suggests commands for a cluster volume, but none that could give it two writers. */
 final class VolumeRemedies {
   private VolumeRemedies() {}
 
-  /** Returns the commands; none if the volume has no problem. */
   static List<String> of(Inquiry inquiry, VolumeId id) {
     Volume volume =
         inquiry

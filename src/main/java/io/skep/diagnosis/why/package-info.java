@@ -1,4 +1,4 @@
-/** The answers of {@code skep why}: a verdict, the events behind it, and what to do next. */
+/** The answers of {@code skep why}: a health verdict, its causes, and what to do next. */
 @NullMarked
 package io.skep.diagnosis.why;
 
